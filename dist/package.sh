@@ -59,11 +59,12 @@ debian() {
     root=$work/debian
     lay_down "$root/opt/muster"
     mkdir -p "$root/DEBIAN" "$root/usr/bin" "$root/usr/lib/systemd/system" "$root/usr/lib/sysusers.d" \
-        "$root/usr/lib/udev/rules.d" "$root/etc/default" "$root/usr/share/doc/muster" "$root/usr/share/man/man1"
+        "$root/usr/lib/tmpfiles.d" "$root/usr/lib/udev/rules.d" "$root/etc/default" "$root/usr/share/doc/muster" "$root/usr/share/man/man1"
     for program in "$root"/opt/muster/bin/*; do
         ln -s "/opt/muster/bin/${program##*/}" "$root/usr/bin/${program##*/}"
     done
     mv "$root/opt/muster/systemd/sysusers.conf" "$root/usr/lib/sysusers.d/muster.conf"
+    mv "$root/opt/muster/systemd/tmpfiles.conf" "$root/usr/lib/tmpfiles.d/muster.conf"
     mv "$root/opt/muster/systemd"/*.rules "$root/usr/lib/udev/rules.d/"
     mv "$root/opt/muster/systemd"/* "$root/usr/lib/systemd/system/"
     rmdir "$root/opt/muster/systemd"

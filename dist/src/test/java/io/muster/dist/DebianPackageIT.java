@@ -56,7 +56,7 @@ class DebianPackageIT {
         // sockets have short names, so not below the build directory
         directory = Files.createTempDirectory("muster-docker-");
         docker = DockerEngine.start(directory);
-        docker.run("import", DebianRootFs.tar().toString(), DEBIAN);
+        docker.run("import", DebianRootFs.SERVER.tar().toString(), DEBIAN);
     }
 
     @AfterAll

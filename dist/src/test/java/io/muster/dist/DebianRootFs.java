@@ -5,26 +5,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// A small Debian with systemd, as a tar file for `docker import`. It is made once, from Debian's mirror, and is kept
-/// in the build directory.
-final class DebianRootFs {
-    private static final Path KEPT = Path.of("target", "debian.tar");
+/// Stock Debian systems as tar files for `docker import`, built once and cached in the build directory.
+enum DebianRootFs {
+    /// systemd, D-Bus, sshd, sudo, curl and iproute2.
+    SERVER("server"),
+    /// The same with Debian's cloud-init, restricted to the NoCloud and ConfigDrive data sources.
+    CLOUD_INIT("cloud-init");
+
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    private DebianRootFs() {}
+    private final String variant;
 
-    /// Where it is, once it has been made; the suite is left out aloud where it cannot be.
-    static Path tar() {
-        Path kept = KEPT.toAbsolutePath();
+    DebianRootFs(String variant) {
+        this.variant = variant;
+    }
+
+    /// Builds the file if necessary; skips the suite where that is impossible.
+    Path tar() {
+        Path cache = Path.of("target").toAbsolutePath();
         Path script = Path.of(System.getProperty("muster.sources", ".."), "dist/debian.sh");
         Command made = Command.run(
                 Path.of("").toAbsolutePath(),
                 Map.of(),
-                List.of("sh", script.toAbsolutePath().toString(), kept.toString()),
+                List.of("sh", script.toAbsolutePath().toString(), cache.toString(), variant),
                 LIMIT);
         if (made.exitCode() != 0) {
             throw Tool.leaveOut("left out: " + made.errors());
         }
-        return kept;
+        return cache.resolve("debian-" + variant + ".tar");
     }
 }

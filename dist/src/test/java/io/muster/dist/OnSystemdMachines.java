@@ -19,7 +19,12 @@ abstract class OnSystemdMachines {
         // sockets have short names, so not below the build directory
         directory = Files.createTempDirectory("muster-docker-");
         docker = DockerEngine.start(directory);
-        machines = SystemdMachines.prepare(docker, directory);
+        machines = SystemdMachines.prepare(docker, directory, system());
+    }
+
+    /// The system that the package is installed on.
+    DebianRootFs system() {
+        return DebianRootFs.SERVER;
     }
 
     @AfterAll

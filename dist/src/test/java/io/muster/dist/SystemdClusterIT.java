@@ -18,8 +18,6 @@ class SystemdClusterIT extends OnSystemdMachines {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int SIZE = 3;
     private static final String AGENT = "/opt/muster/bin/node-agent";
-    /// By hand, with the addresses that the units of a boot have from there.
-    private static final String AGENT_AS_AT_BOOT = "set -a; . /etc/environment; " + AGENT;
 
     private static final String ETCDCTL = "/opt/muster/bin/etcdctl";
     private static final String MEMBERS = ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
@@ -150,10 +148,7 @@ class SystemdClusterIT extends OnSystemdMachines {
         assertTrue(machine.shell("journalctl --no-pager -u muster-boot")
                 .contains("start etcd2.service  # coreos.units[2]"));
         Command verified = machine.exec(
-                "sh",
-                "-c",
-                "cd /etc/systemd/system && systemd-analyze verify"
-                        + " $(cd /opt/muster/systemd && ls *.service *.socket *.mount *.path *.target)");
+                "sh", "-c", "systemd-analyze verify --man=no" + " $(dpkg --listfiles muster | grep /systemd/system/)");
         assertEquals("", verified.output() + verified.errors());
     }
 
@@ -169,9 +164,9 @@ class SystemdClusterIT extends OnSystemdMachines {
     private static void aSecondRunChangesNothing(Container machine) {
         String before = machine.shell(STATE);
 
-        String plan = machine.shell(AGENT_AS_AT_BOOT + " plan --from-configdrive /media/configdrive");
+        String plan = machine.shell(AGENT + " plan --from-configdrive /media/configdrive");
         assertFalse(plan.contains("change "), plan);
-        String again = machine.shell(AGENT_AS_AT_BOOT + " apply --from-configdrive /media/configdrive");
+        String again = machine.shell(AGENT + " apply --from-configdrive /media/configdrive");
 
         assertFalse(again.contains("done "), again);
         assertEquals(before, machine.shell(STATE));

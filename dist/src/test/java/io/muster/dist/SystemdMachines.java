@@ -1,7 +1,6 @@
 package io.muster.dist;
 
 import io.muster.bench.Eventually;
-import io.muster.bench.Image;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -10,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/// Machines on a private network: Debian containers in which systemd is the first process, with the image and its unit
-/// files, and a container with a discovery server.
+/// Machines on a private network: containers that boot stock Debian with the unmodified package, and a container with a
+/// discovery server. Nothing here may supply what the package should.
 final class SystemdMachines implements AutoCloseable {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     /// Set aside for tests, so no network that matters is there (RFC 2544).
@@ -39,39 +40,30 @@ final class SystemdMachines implements AutoCloseable {
             "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw",
             "--stop-signal=SIGRTMIN+3");
 
-    /// The image keeps its path, which its class-data archives know. That may be below /tmp, which a boot empties.
-    private static final String DOCKERFILE = """
-            FROM %1$s
-            COPY . %2$s
-            RUN ln -s %2$s /opt/muster && cd /opt/muster/systemd \\
-                && cp *.service *.socket *.mount *.path *.target /etc/systemd/system/ \\
-                && cp sysusers.conf /usr/lib/sysusers.d/muster.conf && systemd-sysusers \\
-                && ln -s /dev/null /etc/tmpfiles.d/tmp.conf \\
-                && mkdir -p /home/core && chown core:core /home/core \\
-                && systemctl enable muster-boot.service muster-boot-late.path muster-report.service
-            """;
-
     private final DockerEngine docker;
-    private final Path directory;
     private final String subnet;
     private final List<Container> containers = new ArrayList<>();
 
-    private SystemdMachines(DockerEngine docker, Path directory, String subnet) {
+    private SystemdMachines(DockerEngine docker, String subnet) {
         this.docker = docker;
-        this.directory = directory;
         this.subnet = subnet;
     }
 
     /// Makes the image that they boot from, and their network.
     ///
-    /// @param directory for config drives and what else is made
-    static SystemdMachines prepare(DockerEngine docker, Path directory) throws IOException {
+    /// @param directory for the build context
+    static SystemdMachines prepare(DockerEngine docker, Path directory, DebianRootFs system) throws IOException {
         removeLeftovers(docker);
-        SystemdMachines machines = new SystemdMachines(docker, directory, freeSubnet());
-        docker.run("import", DebianRootFs.tar().toString(), DEBIAN);
-        Path image = Image.current().home();
-        Path dockerfile = Files.writeString(directory.resolve("Dockerfile"), DOCKERFILE.formatted(DEBIAN, image));
-        docker.run("build", "--network=none", "--tag", MACHINE, "--file", dockerfile.toString(), image.toString());
+        SystemdMachines machines = new SystemdMachines(docker, freeSubnet());
+        docker.run("import", system.tar().toString(), DEBIAN);
+        Path context = Files.createDirectories(directory.resolve("context"));
+        Files.copy(Packed.once().debian(), context.resolve("muster.deb"));
+        Files.writeString(context.resolve("Dockerfile"), """
+                FROM %s
+                COPY muster.deb /tmp/
+                RUN dpkg --install /tmp/muster.deb && rm /tmp/muster.deb
+                """.formatted(DEBIAN));
+        docker.run("build", "--force-rm", "--network=none", "--tag", MACHINE, context.toString());
         docker.run("network", "create", "--subnet", machines.subnet + "0/24", NETWORK);
         return machines;
     }
@@ -103,26 +95,61 @@ final class SystemdMachines implements AutoCloseable {
         return answer.substring(answer.lastIndexOf('\n') + 1).strip();
     }
 
-    /// Boots a machine with a config drive.
+    /// The IPv4 address of a machine.
+    String address(int number) {
+        return subnet + (FIRST_HOST + number);
+    }
+
+    /// Boots a machine from a config drive. A drive has no addresses, so `$private_ipv4` is filled in beforehand.
+    Container boot(int number, String userData) throws IOException {
+        return boot(number, configDrive(number, userData.replace("$private_ipv4", address(number))));
+    }
+
+    /// Boots a machine for the first time.
     ///
     /// @param number from 1 on, for its name and address
-    Container boot(int number, String userData) throws IOException {
-        String name = "core-0" + number;
-        Path drive = directory.resolve(name);
-        Path latest = Files.createDirectories(drive.resolve("openstack/latest"));
-        Files.writeString(latest.resolve("user_data"), userData);
-        Files.writeString(
-                latest.resolve("meta_data.json"),
-                "{\"hostname\":\"%s\",\"public_keys\":{\"k\":\"ssh-ed25519 BBBB meta@drive\"}}".formatted(name));
+    /// @param files contents by absolute path, written before the boot
+    Container boot(int number, Map<String, String> files) throws IOException {
         List<String> options = new ArrayList<>(SYSTEMD);
-        options.addAll(List.of("--hostname", name, "--volume", drive + ":/media/configdrive:ro"));
-        Container machine = create(name, FIRST_HOST + number, options, "/lib/systemd/systemd");
-        // what the image of a platform does before user-data is looked at
-        give(machine, "/etc/environment", "COREOS_PRIVATE_IPV4=%s%d\n".formatted(subnet, FIRST_HOST + number));
-        // told apart by its first digits, as programs shorten it
-        give(machine, "/etc/machine-id", "%08x".formatted(number).repeat(4) + "\n");
+        options.addAll(List.of("--hostname", hostname(number)));
+        Container machine = create(hostname(number), FIRST_HOST + number, options, "/lib/systemd/systemd");
+        // distinct in its first digits, as programs shorten it
+        machine.write(Map.of("/etc/machine-id", "%08x".formatted(number).repeat(4) + "\n"));
+        machine.write(files);
         docker.run("start", machine.name());
         return machine;
+    }
+
+    /// The files of a mounted config drive.
+    static Map<String, String> configDrive(int number, String userData) {
+        String latest = "/media/configdrive/openstack/latest/";
+        String metadata = """
+                {"uuid":"i-%d","hostname":"%s","public_keys":{"k":"ssh-ed25519 BBBB meta@drive"}}""";
+        return Map.of(
+                latest + "user_data",
+                userData,
+                latest + "meta_data.json",
+                metadata.formatted(number, hostname(number)));
+    }
+
+    /// The files of a NoCloud seed for cloud-init.
+    Map<String, String> noCloudSeed(int number, String userData) {
+        String seed = "/var/lib/cloud/seed/nocloud/";
+        String metadata = "instance-id: i-%d\nlocal-hostname: %s\nlocal-ipv4: %s\n"
+                .formatted(number, hostname(number), address(number));
+        return Map.of(seed + "user-data", userData, seed + "meta-data", metadata);
+    }
+
+    /// Shuts all these machines down, then starts them; returns when systemd responds on each.
+    void reboot(List<Container> machines) {
+        List<String> names = machines.stream().map(Container::name).toList();
+        docker.run(Stream.concat(Stream.of("stop", "-t", "120"), names.stream()).toArray(String[]::new));
+        docker.run(Stream.concat(Stream.of("start"), names.stream()).toArray(String[]::new));
+        machines.forEach(Container::awaitSystemd);
+    }
+
+    private static String hostname(int number) {
+        return "core-0" + number;
     }
 
     /// Beside a network of the same addresses, as an engine that was killed leaves one, no machine reaches another.
@@ -148,11 +175,6 @@ final class SystemdMachines implements AutoCloseable {
         line.addAll(List.of(command));
         docker.run(line.toArray(String[]::new));
         return container;
-    }
-
-    private void give(Container machine, String path, String content) throws IOException {
-        Path given = Files.writeString(directory.resolve("given"), content);
-        docker.run("cp", given.toString(), machine.name() + ":" + path);
     }
 
     /// Of a run that was killed, in an engine that was not ours.
