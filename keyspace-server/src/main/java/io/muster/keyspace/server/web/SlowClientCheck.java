@@ -70,7 +70,10 @@ final class SlowClientCheck {
     private static Busy busy(VerbatimConnection http) {
         HttpParser parser = http.getParser();
         if (parser.inContentState()) {
-            return Busy.WITH_A_BODY;
+            // The parser stays in this state until a handler reads the body, even an empty or complete one. The client
+            // is only late if bytes are outstanding and the server is waiting for them.
+            boolean outstanding = parser.isChunking() || parser.getContentRead() < parser.getContentLength();
+            return outstanding && http.isFillInterested() ? Busy.WITH_A_BODY : Busy.ELSEWHERE;
         }
         boolean idle = parser.isStart() && http.getMessagesIn() > 0;
         return parser.inHeaderState() && !idle ? Busy.WITH_A_HEAD : Busy.ELSEWHERE;
