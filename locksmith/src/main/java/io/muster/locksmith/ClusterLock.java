@@ -3,7 +3,6 @@ package io.muster.locksmith;
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.ClusterUnavailable;
 import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.http.HttpResponse;
@@ -116,11 +115,12 @@ final class ClusterLock {
         HttpResponse answer = ask(HttpRequest.get("/v2/members"));
         List<Quorum.Member> members = new ArrayList<>();
         if (answer.status() == 200) {
+            var health = new MemberHealth(cluster);
             for (MemberInfo member : MembersJson.read(answer.body())) {
                 members.add(new Quorum.Member(
                         member.hexId(),
                         member.name().isEmpty() ? member.hexId() : member.name(),
-                        isHealthy(member),
+                        health.isUp(member),
                         isThis && isHere(member)));
             }
         }
@@ -140,20 +140,6 @@ final class ClusterLock {
                 }
             } catch (IOException | IllegalArgumentException _) {
                 // then it is not here
-            }
-        }
-        return false;
-    }
-
-    private boolean isHealthy(MemberInfo member) throws CommandFailure {
-        for (String url : member.clientUrls()) {
-            try {
-                if (HealthJson.read(cluster.askOne(Endpoint.parse(url), HttpRequest.get("/health"))
-                        .body())) {
-                    return true;
-                }
-            } catch (IOException | IllegalArgumentException | MalformedBytesException _) {
-                // then another of its addresses may answer
             }
         }
         return false;

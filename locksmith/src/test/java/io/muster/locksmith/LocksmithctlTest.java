@@ -101,6 +101,49 @@ class LocksmithctlTest {
     }
 
     @Test
+    void unreachableMembersAreUpIfTheEndpointIsConnectedToThem() {
+        advertise("http://127.0.0.1:1", "1.0");
+        assertEquals(Told.silent(), run("lock"));
+    }
+
+    @Test
+    void unreachableMemberWithoutPeerConnectionIsDown() {
+        advertise("http://127.0.0.1:1", "0.0");
+        assertDown("two");
+        member.answer("GET /metrics", 404, "");
+        assertDown("two");
+    }
+
+    @Test
+    void unhealthyEndpointConfirmsNoMember() {
+        advertise("http://127.0.0.1:1", "1");
+        member.answer("GET /health", 503, "{\"health\":\"false\"}");
+        assertDown("one, two");
+    }
+
+    @Test
+    void unhealthyMemberIsDownDespiteItsPeerConnection() {
+        try (TestMember second = TestMember.start()) {
+            second.answer("GET /health", 503, "{\"health\":\"false\"}");
+            advertise(second.url(), "1");
+            assertDown("two");
+        }
+    }
+
+    private void advertise(String secondUrl, String connected) {
+        member.answer("GET /v2/members", 200, """
+                {"members":[{"id":"a1","name":"one","peerURLs":[],"clientURLs":["http://127.0.0.1:1"]},
+                {"id":"b2","name":"two","peerURLs":[],"clientURLs":["%s"]}]}""".formatted(secondUrl));
+        member.answer("GET /v2/stats/self", 200, "{\"name\":\"one\",\"id\":\"a1\"}");
+        member.answer("GET /metrics", 200, "etcd_network_active_peers{Local=\"a1\",Remote=\"b2\"} " + connected + "\n");
+    }
+
+    private void assertDown(String names) {
+        String errors = run("lock").errors();
+        assertTrue(errors.startsWith("Error locking: member " + names + " of the keyspace is down"), errors);
+    }
+
+    @Test
     void aKeyspaceThatIsAwayIsNamed() {
         member.close();
         Told told = run("lock");

@@ -3,7 +3,7 @@ package io.muster.etcdctl.cluster;
 import java.io.IOException;
 
 /// No connection to a member was possible, so it has not received the request.
-final class MemberUnreachable extends IOException {
+public final class MemberUnreachable extends IOException {
     MemberUnreachable(String message) {
         super(message);
     }

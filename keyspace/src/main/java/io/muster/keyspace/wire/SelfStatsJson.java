@@ -1,0 +1,25 @@
+package io.muster.keyspace.wire;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The body of `/v2/stats/self`.
+public final class SelfStatsJson {
+    private SelfStatsJson() {}
+
+    /// The hexadecimal ID of the responding member; empty for etcd 0.4, which has none.
+    ///
+    /// @throws MalformedBytesException when the body is not a JSON object
+    public static Optional<String> memberId(byte[] body) {
+        List<String> found = new ArrayList<>();
+        Json.readObject("statistics", body, (json, name) -> {
+            if (name.equals("id")) {
+                found.add(Json.string(json));
+            } else {
+                json.skipChildren();
+            }
+        });
+        return found.stream().findFirst();
+    }
+}

@@ -1,0 +1,73 @@
+package io.muster.locksmith;
+
+import io.muster.etcdctl.cluster.Cluster;
+import io.muster.etcdctl.cluster.ClusterUnavailable;
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.Endpoint;
+import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.cluster.MemberUnreachable;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.wire.HealthJson;
+import io.muster.keyspace.wire.MalformedBytesException;
+import io.muster.keyspace.wire.SelfStatsJson;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// One check of which members are up. Each is asked at its advertised client URLs. Behind a published port or a
+/// tunnel these may be unreachable; then the member behind the configured endpoint reports on itself and its peers.
+final class MemberHealth {
+    private static final HttpRequest HEALTH = HttpRequest.get("/health");
+    private static final Pattern ACTIVE_PEER = Pattern.compile(
+            "^etcd_network_active_peers\\{[^}]*Remote=\"(\\p{XDigit}+)\"[^}]*} 1(?:\\.0)?$", Pattern.MULTILINE);
+
+    private final Cluster cluster;
+    private @Nullable Set<String> reportedUp;
+
+    MemberHealth(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    boolean isUp(MemberInfo member) throws CommandFailure {
+        boolean reached = false;
+        for (String url : member.clientUrls()) {
+            try {
+                if (HealthJson.read(cluster.askOne(Endpoint.parse(url), HEALTH).body())) {
+                    return true;
+                }
+                reached = true;
+            } catch (MemberUnreachable | IllegalArgumentException _) {
+                // This says nothing about the member's health.
+            } catch (IOException | MalformedBytesException _) {
+                reached = true;
+            }
+        }
+        // An unhealthy or hung member may still have peer connections. One without URLs has not finished joining.
+        if (reached || member.clientUrls().isEmpty()) {
+            return false;
+        }
+        if (reportedUp == null) {
+            reportedUp = askEndpoint();
+        }
+        return reportedUp.contains(member.hexId());
+    }
+
+    /// The IDs of the responding member and its connected peers, if it is healthy.
+    private Set<String> askEndpoint() throws CommandFailure {
+        Set<String> ids = new HashSet<>();
+        try {
+            if (HealthJson.read(cluster.ask(HEALTH).body())) {
+                SelfStatsJson.memberId(
+                                cluster.ask(HttpRequest.get("/v2/stats/self")).body())
+                        .ifPresent(ids::add);
+                String metrics = cluster.ask(HttpRequest.get("/metrics")).text();
+                ACTIVE_PEER.matcher(metrics).results().forEach(peer -> ids.add(peer.group(1)));
+            }
+        } catch (ClusterUnavailable | MalformedBytesException _) {
+            // Unconfirmed members count as down.
+        }
+        return ids;
+    }
+}
