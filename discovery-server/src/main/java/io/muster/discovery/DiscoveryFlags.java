@@ -53,6 +53,12 @@ final class DiscoveryFlags {
             if (parsed.hasMatchedOption(HELP)) {
                 throw refused(List.of());
             }
+            for (OptionSpec option : parsed.matchedOptions()) {
+                // picocli reads this as false, so an unset shell variable would turn off --client-cert-auth.
+                if (option.typeInfo().isBoolean() && args.contains(option.longestName() + "=")) {
+                    faults.add("Invalid " + option.longestName() + " '' given: use true or false");
+                }
+            }
         } catch (UnmatchedArgumentException e) {
             throw refused(e.getUnmatched().stream().map(DiscoveryFlags::unknown).toList());
         } catch (ParameterException e) {
@@ -62,8 +68,8 @@ final class DiscoveryFlags {
 
     /// @throws StartFailure with all errors at once
     DiscoveryConfig config() throws StartFailure {
-        boolean permissive = given(PERMISSIVE).isPresent();
         FlagReader flags = new FlagReader(this::given, faults);
+        boolean permissive = flags.isOn(PERMISSIVE);
         EdgeConfig edge = new EdgeFlags(flags)
                 .config(
                         permissive ? RequestLimits.NONE : RequestLimits.DEFAULT,
@@ -129,7 +135,7 @@ final class DiscoveryFlags {
                 .or(() -> Optional.ofNullable(environment.get(variable(flag))).filter(value -> !value.isEmpty()));
     }
 
-    private static String variable(String flag) {
+    static String variable(String flag) {
         return "DISC_" + flag.substring(2).replace('-', '_').toUpperCase(Locale.ROOT);
     }
 
@@ -147,7 +153,7 @@ final class DiscoveryFlags {
                         .toList());
     }
 
-    private static CommandSpec spec() {
+    static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("discovery-server");
         spec.usageMessage()
                 .description("Creates discovery tokens and records the members of new clusters.%n")

@@ -5,6 +5,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
+import io.muster.keyspace.server.process.GoFlag;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -15,11 +16,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The `etcdctl` command.
 public final class Etcdctl {
     // The version of the original, which scripts parse. `etcd --version` prints our own.
     private static final String VERSION = "etcdctl version 2.3.8\n";
+
+    // The verbs of these groups count their arguments themselves, with the messages of 2.3.8.
+    private static final Set<String> SELF_CHECKING = Set.of("member", "user", "role", "auth");
 
     private final Map<String, String> env;
     private final Terminal terminal;
@@ -76,7 +81,7 @@ public final class Etcdctl {
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
-            return incorrectUsage(e, Help.program());
+            return incorrectUsage(e, Help.program(), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
             return show(VERSION);
@@ -97,7 +102,9 @@ public final class Etcdctl {
         List<String> rest = words.subList(1, words.size());
         Verb verb = Verb.named(name, verbs);
         if (verb == null) {
-            return show("No help topic for '" + name + "'\n");
+            show("No help topic for '" + name + "'\n");
+            // Exit code 0 is that of 2.3.8, but `auth enabel` must not look like a success.
+            return path.isEmpty() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
         }
         if (verb instanceof Verb.Group group) {
             return rest.isEmpty() || isHelp(rest.getFirst())
@@ -112,20 +119,25 @@ public final class Etcdctl {
         List<Flag> flags = new ArrayList<>(leaf.flags());
         flags.add(GlobalOptions.HELP);
         flags.addAll(GlobalOptions.ANYWHERE);
+        Operands operands = Operands.of(leaf.usage());
         Arguments line;
         try {
-            line = leaf.runs() ? Arguments.leading(flags, rest) : Arguments.everywhere(flags, rest);
+            line = Arguments.ofVerb(flags, rest, operands.programAt());
+            operands.refuseUnknownFlags(line);
         } catch (BadFlag e) {
-            incorrectUsage(e, Help.verb(path, leaf));
-            // 2.3.8 ends with 0 here, and hides from scripts that it did nothing. `-v` keeps that, since its
-            // user wants to read the version.
-            return e.word().equals("-v") ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
+            return incorrectUsage(e, Help.verb(path, leaf), "-v");
         }
         if (line.isSet(GlobalOptions.HELP)) {
             return show(Help.verb(path, leaf));
         }
+        if (!SELF_CHECKING.contains(globals.words().getFirst())) {
+            Operands.refuseSurplus(line, operands.max(), path);
+        }
         GlobalOptions options = GlobalOptions.read(line.after(globals), env, terminal);
         Subcommand subcommand = leaf.reader().read(line, terminal);
+        if (subcommand instanceof Subcommand.Change) {
+            Output.requireKnown(options.output());
+        }
         return new Session(options, terminal).perform(subcommand);
     }
 
@@ -134,6 +146,9 @@ public final class Etcdctl {
         String text = Help.program();
         String path = "";
         for (String word : words) {
+            if (isHelp(word)) {
+                continue;
+            }
             Verb verb = Verb.named(word, verbs);
             if (verb == null) {
                 return show("No help topic for '" + word + "'\n");
@@ -145,9 +160,12 @@ public final class Etcdctl {
         return show(text);
     }
 
-    // On standard output, like 2.3.8.
-    private ExitCode incorrectUsage(BadFlag fault, String help) {
-        return show("Incorrect Usage.\n\n" + fault.getMessage() + "\n\n" + help);
+    /// Reports on standard output, like 2.3.8. That version always exits with 0, which hides the error from scripts.
+    ///
+    /// @param compatibleFlag the one flag that keeps exit code 0, for compatibility
+    private ExitCode incorrectUsage(BadFlag fault, String help, String compatibleFlag) {
+        show("Incorrect Usage.\n\n" + fault.getMessage() + "\n\n" + help);
+        return fault.word().equals(compatibleFlag) ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
     }
 
     private ExitCode show(String text) {
@@ -165,10 +183,7 @@ public final class Etcdctl {
     }
 
     private static boolean isHelp(String word) {
-        return switch (word) {
-            case "help", "h", "--help", "-help", "-h" -> true;
-            default -> false;
-        };
+        return word.equals("help") || word.equals("h") || GoFlag.isHelp(word);
     }
 
     static PrintStream stream(FileDescriptor descriptor) {

@@ -72,6 +72,10 @@ final class FileVerbs {
     private static Subcommand load(Arguments line, Terminal terminal) throws CommandFailure {
         String dataDir = line.text(DATA_DIR);
         if (!dataDir.isEmpty()) {
+            if (!line.text(SNAP).isEmpty()) {
+                throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "import takes one source: --data-dir or --snap");
+            }
+            Operands.refuseSurplus(line, 1, "import --data-dir");
             StoredKeys keys =
                     new DataDirCommands(terminal).read(DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)));
             return line.isSet(DRY_RUN)
@@ -80,6 +84,7 @@ final class FileVerbs {
         }
         String snap = line.text(SNAP);
         if (!snap.isEmpty()) {
+            Operands.refuseSurplus(line, 0, "import --snap");
             List<Key> hidden = new ArrayList<>();
             for (String key : line.text(HIDDEN).split(",", -1)) {
                 if (!key.isEmpty()) {

@@ -19,7 +19,6 @@ record FollowVerb(DataDirCommands.DataDirPaths from) implements Subcommand {
             FollowVerb::read);
 
     private static Subcommand read(Arguments line, Terminal terminal) throws CommandFailure {
-        VerbTable.refuseWords(line);
         String dataDir = line.text(DATA_DIR);
         if (dataDir.isEmpty()) {
             throw CommandFailure.error(

@@ -83,8 +83,9 @@ record GlobalOptions(
             VERSION);
 
     /// The options that may also stand after the command.
-    static final List<Flag> ANYWHERE =
-            FLAGS.stream().filter(flag -> flag.kind() != Flag.Kind.SWITCH).toList();
+    static final List<Flag> ANYWHERE = FLAGS.stream()
+            .filter(flag -> flag.kind() != Flag.Kind.SWITCH || flag.name().equals(NO_SYNC.name()))
+            .toList();
 
     GlobalOptions {
         endpoints = List.copyOf(endpoints);

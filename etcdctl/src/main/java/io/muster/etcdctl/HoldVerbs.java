@@ -30,15 +30,13 @@ record HoldVerbs(String what, Key directory, String value, Duration ttl, List<St
             "wait for a lock, and hold it while a program runs, which gets ETCD_LOCK_INDEX",
             "<name> [program] [arguments...]",
             List.of(TTL),
-            HoldVerbs::lock,
-            true);
+            HoldVerbs::lock);
     static final Verb ELECT = new Verb.Leaf(
             "elect",
             "wait to be elected, and lead while a program runs; without a value, print the leader's",
             "<election> [value] [program] [arguments...]",
             List.of(TTL),
-            HoldVerbs::elect,
-            true);
+            HoldVerbs::elect);
 
     @Override
     public ExitCode perform(Session session) throws CommandFailure, InterruptedException {

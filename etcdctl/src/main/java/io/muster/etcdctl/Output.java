@@ -1,14 +1,25 @@
 package io.muster.etcdctl;
 
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The output of events in the format of `-o`.
 ///
 /// @param format `simple`, `extended` or `json`; any other causes an error message for each event
 record Output(String format, Terminal terminal) {
+    /// Refuses an unknown format, so that no write happens whose result cannot be printed.
+    static void requireKnown(String format) throws CommandFailure {
+        if (!List.of("simple", "extended", "json").contains(format)) {
+            throw new CommandFailure(
+                    ExitCode.BAD_ARGUMENTS, "Unsupported output format: " + format + "; use simple, extended or json");
+        }
+    }
+
     /// Prints one event.
     ///
     /// @param storeIndex the store index of the response

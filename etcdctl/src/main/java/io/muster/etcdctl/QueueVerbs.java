@@ -21,8 +21,7 @@ final class QueueVerbs {
                                     + " it when that succeeds",
                             "<queue> [program] [arguments...]",
                             List.of(HoldVerbs.TTL),
-                            QueueVerbs::pop,
-                            true)));
+                            QueueVerbs::pop)));
 
     private QueueVerbs() {}
 

@@ -85,6 +85,12 @@ final class V3Commands {
                     ExitCode.BAD_USAGE,
                     "Error: snapshot " + words.get(1) + " expects one argument: the snapshot's file");
         }
+        for (Flag flag : List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS)) {
+            if (line.isGiven(flag) && !words.get(1).equals("restore")) {
+                throw new CommandFailure(
+                        ExitCode.BAD_USAGE, "Error: --" + flag.name() + " is only an option of snapshot restore");
+            }
+        }
         String file = words.get(2);
         return switch (words.get(1)) {
             case "save" -> SnapshotCommands.save(cluster(line), file, terminal);

@@ -15,14 +15,8 @@ sealed interface Verb {
 
     /// A verb that performs a command.
     ///
-    /// @param usage its arguments in the help text
-    /// @param runs whether a program with flags of its own may follow, so that flags come first
-    record Leaf(String name, String summary, String usage, List<Flag> flags, Reader reader, boolean runs)
-            implements Verb {
-        Leaf(String name, String summary, String usage, List<Flag> flags, Reader reader) {
-            this(name, summary, usage, flags, reader, false);
-        }
-    }
+    /// @param usage its arguments in the help text, which also limits them: see [Operands]
+    record Leaf(String name, String summary, String usage, List<Flag> flags, Reader reader) implements Verb {}
 
     /// A verb that needs another verb after it.
     record Group(String name, String summary, List<Verb> verbs) implements Verb {}

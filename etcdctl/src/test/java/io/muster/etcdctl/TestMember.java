@@ -71,7 +71,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     /// Method, path, query and body of each request so far, with its user if there is one.
-    List<String> requests() {
+    public List<String> requests() {
         return requests;
     }
 

@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.keyspace.server.process.GoFlag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,6 +51,20 @@ final class Arguments {
         }
     }
 
+    /// Checks the values of booleans and numbers, including variables, so that no verb finds an error halfway.
+    void validate(List<Flag> flags) throws CommandFailure {
+        for (Flag flag : flags) {
+            if (flag.isSwitch()) {
+                // Install scripts use FLEETCTL_VERSION for the release to download.
+                if (!flag.name().equals(Options.VERSION.name())) {
+                    requireBoolean(get(flag), variable(flag));
+                }
+            } else if (isGiven(flag) && flag.isNumber()) {
+                decimal(flag);
+            }
+        }
+    }
+
     List<String> words() {
         return words;
     }
@@ -59,7 +74,8 @@ final class Arguments {
         if (value != null) {
             return value;
         }
-        return env.getOrDefault(variable(flag), flag.initial());
+        String inherited = env.getOrDefault(variable(flag), flag.initial());
+        return inherited.isEmpty() && (flag.isSwitch() || flag.isNumber()) ? flag.initial() : inherited;
     }
 
     /// Whether the user has chosen a value.
@@ -73,10 +89,7 @@ final class Arguments {
     }
 
     boolean isSet(Flag flag) {
-        return switch (get(flag).toLowerCase(Locale.ROOT)) {
-            case "true", "t", "1", "yes", "on" -> true;
-            default -> false;
-        };
+        return GoFlag.lenientTruth(get(flag)).orElse(false);
     }
 
     int number(Flag flag) throws CommandFailure {
@@ -97,7 +110,13 @@ final class Arguments {
         throw new CommandFailure("invalid value \"" + text + "\" for --" + flag.name() + ": give a number from 0 up");
     }
 
-    private static String variable(Flag flag) {
+    private static void requireBoolean(String text, String source) throws CommandFailure {
+        if (GoFlag.lenientTruth(text).isEmpty()) {
+            throw new CommandFailure("invalid value \"" + text + "\" for " + source + ": use true or false");
+        }
+    }
+
+    static String variable(Flag flag) {
         return "FLEETCTL_" + flag.name().toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
@@ -118,10 +137,14 @@ final class Arguments {
         for (Flag flag : flags) {
             if (flag.isCalled(name)) {
                 if (equals >= 0 || flag.isSwitch()) {
-                    given.put(flag.name(), equals < 0 ? "true" : text.substring(equals + 1));
+                    String value = equals < 0 ? "true" : text.substring(equals + 1);
+                    if (flag.isSwitch()) {
+                        requireBoolean(value, "--" + flag.name());
+                    }
+                    given.put(flag.name(), value);
                     return position + 1;
                 }
-                if (position + 1 == args.size()) {
+                if (position + 1 == args.size() || GoFlag.isHelp(args.get(position + 1))) {
                     throw new CommandFailure("flag needs a value: " + arg);
                 }
                 given.put(flag.name(), args.get(position + 1));

@@ -14,6 +14,11 @@ record Flag(String name, String letter, String initial, boolean isSwitch, String
         return new Flag(name, "", initial, false, about);
     }
 
+    /// Whether the value must be a number, as its default is.
+    boolean isNumber() {
+        return !initial.isEmpty() && initial.chars().allMatch(Character::isDigit);
+    }
+
     boolean isCalled(String given) {
         return given.equals(name) || (!letter.isEmpty() && given.equals(letter));
     }

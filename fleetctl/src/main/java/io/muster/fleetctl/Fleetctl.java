@@ -74,10 +74,15 @@ public final class Fleetctl {
         String word = rest.getFirst();
         List<String> words = rest.subList(1, rest.size());
         if (word.equals("version")) {
-            return show(out, VERSION);
+            line.readAll(Options.GLOBAL, words, false);
+            refuseSurplus(line, 0, word);
+            return show(out, line.isSet(Options.HELP) ? VerbTable.help() : VERSION);
         }
         if (word.equals("help")) {
-            return show(out, words.isEmpty() ? VerbTable.help() : VerbTable.help(VerbTable.named(words.getFirst())));
+            line.readAll(Options.GLOBAL, words, false);
+            refuseSurplus(line, 1, "help [COMMAND]");
+            List<String> topic = line.words();
+            return show(out, topic.isEmpty() ? VerbTable.help() : VerbTable.help(VerbTable.named(topic.getFirst())));
         }
         Verb verb = VerbTable.named(word);
         List<Flag> flags = new ArrayList<>(verb.flags());
@@ -89,12 +94,25 @@ public final class Fleetctl {
         if (line.isSet(Options.VERSION)) {
             return show(out, VERSION);
         }
+        line.validate(flags);
+        if (verb.words().equals("UNIT") && line.words().size() > 1) {
+            // fleet's own message
+            throw new CommandFailure("One unit file must be provided");
+        }
+        refuseSurplus(line, verb.maxWords(), verb.name() + " [OPTION...] " + verb.words());
         try {
             return verb.action().run(Session.open(line, programs, in, out, err, machineId));
         } catch (FleetAway e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw new CommandFailure("Error " + verb.doing() + ": " + e.getMessage());
+        }
+    }
+
+    private static void refuseSurplus(Arguments line, int max, String usage) throws CommandFailure {
+        if (line.words().size() > max) {
+            throw new CommandFailure(
+                    "unexpected argument \"" + line.words().get(max) + "\"\nUsage: fleetctl " + usage.strip());
         }
     }
 

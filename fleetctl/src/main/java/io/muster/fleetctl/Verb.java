@@ -14,6 +14,14 @@ record Verb(String name, String words, String about, String doing, List<Flag> fl
         int run(Session session) throws IOException, CommandFailure, InterruptedException;
     }
 
+    /// The maximum number of arguments, according to the usage text.
+    int maxWords() {
+        if (endsWithCommand() || words.endsWith("...")) {
+            return Integer.MAX_VALUE;
+        }
+        return words.isEmpty() ? 0 : words.split(" ", -1).length;
+    }
+
     /// Whether the words end with a command for another machine.
     boolean endsWithCommand() {
         return name.equals("ssh");

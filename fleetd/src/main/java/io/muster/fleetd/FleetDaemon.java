@@ -11,25 +11,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The program `fleetd`.
 public final class FleetDaemon {
     private static final Path FILE = Path.of("/etc/fleet/fleet.conf");
     private static final Path MACHINE_ID = Path.of("/etc/machine-id");
-    private static final String USAGE = "usage: fleetd [--config FILE] [--version]";
     private static final Duration LOOK = Duration.ofMinutes(1);
 
     private FleetDaemon() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-        List<String> given = List.of(arguments);
-        if (given.equals(List.of("version")) || given.equals(List.of("--version"))) {
-            System.out.println("fleetd version v1.0.0");
-            return;
-        }
         RunningNode node;
         try {
-            node = start(given, System.getenv());
+            switch (DaemonCommand.parse(List.of(arguments))) {
+                case DaemonCommand.Print print -> {
+                    System.out.println(print.text());
+                    return;
+                }
+                case DaemonCommand.Run run -> node = start(run.config(), System.getenv());
+            }
         } catch (IllegalArgumentException | IOException | UnusableTls e) {
             System.err.println("fleetd: " + (e instanceof IOException ? Reason.of(e) : e.getMessage()));
             System.exit(1);
@@ -41,9 +42,9 @@ public final class FleetDaemon {
         }
     }
 
-    private static RunningNode start(List<String> arguments, Map<String, String> environment)
+    private static RunningNode start(Optional<Path> config, Map<String, String> environment)
             throws IOException, UnusableTls {
-        RunningNode.Source source = source(arguments, environment);
+        RunningNode.Source source = source(config, environment);
         Options options = source.read();
         if (!options.text("verbosity", "0").equals("0")) {
             // before the first logger is made
@@ -62,18 +63,11 @@ public final class FleetDaemon {
         return node;
     }
 
-    private static RunningNode.Source source(List<String> arguments, Map<String, String> environment) {
-        if (arguments.isEmpty()) {
+    private static RunningNode.Source source(Optional<Path> config, Map<String, String> environment) {
+        if (config.isEmpty()) {
             return () -> Options.read(Files.exists(FILE) ? Files.readString(FILE) : "", environment);
         }
-        List<String> parts = List.of(String.join("=", arguments).split("=", 2));
-        if (parts.size() == 2
-                && parts.getFirst().matches("--?config")
-                && !parts.getLast().isEmpty()) {
-            Path file = Path.of(parts.getLast());
-            return () -> Options.read(given(file), environment);
-        }
-        throw new IllegalArgumentException("unknown arguments " + String.join(" ", arguments) + "\n" + USAGE);
+        return () -> Options.read(given(config.get()), environment);
     }
 
     private static String given(Path file) {

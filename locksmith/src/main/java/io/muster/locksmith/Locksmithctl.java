@@ -24,14 +24,6 @@ public final class Locksmithctl {
                locksmithctl [options] command [arguments]
 
             Commands:
-               status            show how many places are free, and who has the others
-               lock [ID]         take a place for this machine, or for another one
-               unlock [ID]       give it back
-               set-max N         let N machines reboot at the same time
-               reboot            take a place and reboot this machine; unlock gives it back afterwards
-               send-need-reboot  tell programs on this machine that a reboot is due
-
-            Options:
             """;
 
     private Locksmithctl() {}
@@ -52,27 +44,32 @@ public final class Locksmithctl {
     /// @return the exit code
     static int run(
             List<String> args, Map<String, String> environment, Machine machine, PrintStream out, PrintStream errors) {
-        Arguments line;
         try {
-            line = Arguments.leading(Options.ALL, args);
+            Arguments line = Arguments.leading(Options.ALL, args);
+            if (line.isSet(Options.VERSION)) {
+                out.println("locksmithctl version " + VERSION);
+                return 0;
+            }
+            List<String> words = line.words();
+            if (words.isEmpty() || line.isSet(Options.HELP) || words.getFirst().equals("help")) {
+                return help(out);
+            }
+            LockVerb verb = LockVerb.named(words.getFirst()).orElse(null);
+            if (verb == null) {
+                return badUsage("locksmithctl: unknown subcommand: \"" + words.getFirst() + "\"", out);
+            }
+            Arguments rest = afterVerb(verb, words.subList(1, words.size()));
+            if (rest.isSet(Options.HELP)) {
+                return help(out);
+            }
+            if (rest.words().size() > verb.maxArguments()) {
+                String surplus = rest.words().get(verb.maxArguments());
+                return badUsage("unexpected argument '" + surplus + "'; use: locksmithctl " + verb.usage(), errors);
+            }
+            new Verbs(Options.read(line, environment, "LOCKSMITHCTL_"), machine, out, errors).run(verb, rest.words());
+            return 0;
         } catch (BadFlag e) {
-            errors.println(e.getMessage());
-            errors.println("Run 'locksmithctl help' for usage.");
-            return BAD_USAGE;
-        }
-        if (line.isSet(Options.VERSION)) {
-            out.println("locksmithctl version " + VERSION);
-            return 0;
-        }
-        List<String> words = line.words();
-        String verb = words.isEmpty() || line.isSet(Options.HELP) ? "help" : words.getFirst();
-        if (verb.equals("help")) {
-            out.print(HELP + Flag.table(Options.ALL));
-            return 0;
-        }
-        try {
-            var verbs = new Verbs(new Options(line, environment, "LOCKSMITHCTL_"), machine, out, errors);
-            return verbs.run(verb, words.subList(1, words.size()));
+            return badUsage(String.valueOf(e.getMessage()), errors);
         } catch (CommandFailure e) {
             errors.println(e.lines());
             return 1;
@@ -80,5 +77,28 @@ public final class Locksmithctl {
             Thread.currentThread().interrupt();
             return 1;
         }
+    }
+
+    private static Arguments afterVerb(LockVerb verb, List<String> words) throws BadFlag {
+        // A negative maximum is reported as an invalid value, not as an unknown option.
+        boolean negative = verb == LockVerb.SET_MAX
+                && words.size() == 1
+                && words.getFirst().matches("-\\d+");
+        return Arguments.everywhere(List.of(Options.HELP), negative ? List.of("--", words.getFirst()) : words);
+    }
+
+    private static int help(PrintStream out) {
+        out.print(HELP);
+        for (LockVerb verb : LockVerb.values()) {
+            out.print(verb.helpLine());
+        }
+        out.print("\nOptions, before the command:\n" + Flag.table(Options.ALL));
+        return 0;
+    }
+
+    private static int badUsage(String message, PrintStream stream) {
+        stream.println(message);
+        stream.println("Run 'locksmithctl help' for usage.");
+        return BAD_USAGE;
     }
 }

@@ -3,6 +3,8 @@ package io.muster.locksmith;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
+import io.muster.etcdctl.line.Flag;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -13,6 +15,20 @@ import java.util.Optional;
 
 /// The `locksmithd` daemon: reboots this machine when that is due, and no other one does.
 public final class Locksmithd {
+    private static final String HELP = """
+            locksmithd: reboots this machine when an update needs it
+
+            Usage:
+               locksmithd [options]
+
+            Variables:
+               REBOOT_STRATEGY                  reboot (default), etcd-lock, best-effort or off
+               LOCKSMITHD_REBOOT_WINDOW_START   start of the reboot window, such as "Thu 23:00"
+               LOCKSMITHD_REBOOT_WINDOW_LENGTH  its length, such as 1h30m
+
+            Options, also as variables such as LOCKSMITHD_ENDPOINT:
+            """;
+
     private static final Rebooter.Time TIME = new Rebooter.Time() {
         @Override
         public ZonedDateTime now() {
@@ -29,33 +45,48 @@ public final class Locksmithd {
 
     public static void main(String[] args) throws InterruptedException {
         Map<String, String> environment = System.getenv();
+        System.exit(run(List.of(args), environment, new Machine(Path.of("/"), environment), System.out, System.err));
+    }
+
+    /// Runs the daemon. Returns an exit code only if it does not start.
+    static int run(
+            List<String> args, Map<String, String> environment, Machine machine, PrintStream out, PrintStream errors)
+            throws InterruptedException {
         try {
-            Arguments line = Arguments.leading(Options.ALL, List.of(args));
-            if (line.isSet(Options.VERSION)) {
-                System.out.println("locksmithd version " + Locksmithctl.VERSION);
-                return;
+            Arguments line = Arguments.everywhere(Options.ALL, args);
+            if (line.isSet(Options.HELP)) {
+                out.print(HELP + Flag.table(Options.ALL));
+                return 0;
             }
+            if (!line.words().isEmpty()) {
+                throw new IllegalArgumentException("unexpected argument '"
+                        + line.words().getFirst() + "'; see locksmithd --help, or use locksmithctl");
+            }
+            if (line.isSet(Options.VERSION)) {
+                out.println("locksmithd version " + Locksmithctl.VERSION);
+                return 0;
+            }
+            Options options = Options.read(line, environment, "LOCKSMITHD_");
             Strategy strategy = Strategy.of(environment);
             if (strategy == Strategy.OFF) {
-                System.out.println("Reboot strategy is \"off\" - locksmithd is exiting.");
-                return;
+                out.println("Reboot strategy is \"off\" - locksmithd is exiting.");
+                return 0;
             }
             Optional<RebootWindow> window = window(environment);
-            var options = new Options(line, environment, "LOCKSMITHD_");
-            var machine = new Machine(Path.of("/"), environment);
-            var lock = new ClusterLock(options.cluster(System.err), options.group());
+            var lock = new ClusterLock(options.cluster(errors), options.group());
             var rebooter = new Rebooter(strategy, window, machine, lock, TIME);
             Runtime.getRuntime().addShutdownHook(new Thread(rebooter::release, "release"));
             UpdateEngine.watch(machine);
             rebooter.run();
             // systemd ends this program with the others
             Thread.currentThread().join();
+            return 0;
         } catch (BadFlag | IllegalArgumentException e) {
-            System.err.println("locksmithd: " + e.getMessage());
-            System.exit(1);
+            errors.println("locksmithd: " + e.getMessage());
+            return 1;
         } catch (CommandFailure e) {
-            System.err.println("locksmithd: " + e.lines());
-            System.exit(1);
+            errors.println("locksmithd: " + e.lines());
+            return 1;
         }
     }
 

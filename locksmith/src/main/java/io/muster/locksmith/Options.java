@@ -9,6 +9,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Flag;
+import io.muster.keyspace.server.process.GoFlag;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -39,6 +40,16 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TOTAL_TIMEOUT = Duration.ofSeconds(10);
 
+    /// The options, after checking the boolean variable.
+    static Options read(Arguments line, Map<String, String> environment, String prefix) throws CommandFailure {
+        var options = new Options(line, environment, prefix);
+        String debug = options.text(DEBUG);
+        if (!debug.isEmpty() && GoFlag.lenientTruth(debug).isEmpty()) {
+            throw new CommandFailure(ExitCode.BAD_ARGUMENTS, prefix + "DEBUG needs true or false, not '" + debug + "'");
+        }
+        return options;
+    }
+
     String group() {
         return text(GROUP);
     }
@@ -56,7 +67,7 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
                     new Dialer(TIMEOUT, tls),
                     TOTAL_TIMEOUT,
                     text(USERNAME).isEmpty() ? null : new Credentials(text(USERNAME), text(PASSWORD)),
-                    line.isSet(DEBUG)
+                    GoFlag.lenientTruth(text(DEBUG)).orElse(false)
                             ? (request, endpoint) -> errors.println("DEBUG " + request.asCurl(endpoint))
                             : Cluster.Trace.NONE);
         } catch (IllegalArgumentException e) {

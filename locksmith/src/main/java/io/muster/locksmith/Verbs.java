@@ -11,21 +11,15 @@ import java.util.List;
 
 /// What `locksmithctl` can do, in the words of the original.
 record Verbs(Options options, Machine machine, PrintStream out, PrintStream errors) {
-    int run(String verb, List<String> words) throws CommandFailure, InterruptedException {
+    void run(LockVerb verb, List<String> words) throws CommandFailure, InterruptedException {
         switch (verb) {
-            case "status" -> show(granted("reading the lock", lock().status()).now());
-            case "lock" -> granted("locking", lock().take(machine(words), isThis(words)));
-            case "unlock" -> granted("unlocking", lock().release(machine(words)));
-            case "set-max" -> resize(words);
-            case "reboot" -> reboot();
-            case "send-need-reboot" -> machine.announceReboot();
-            default -> {
-                out.println("locksmithctl: unknown subcommand: \"" + verb + "\"");
-                out.println("Run 'locksmithctl help' for usage.");
-                return 2;
-            }
+            case STATUS -> show(granted("reading the lock", lock().status()).now());
+            case LOCK -> granted("locking", lock().take(machine(words), isThis(words)));
+            case UNLOCK -> granted("unlocking", lock().release(machine(words)));
+            case SET_MAX -> resize(words);
+            case REBOOT -> reboot();
+            case SEND_NEED_REBOOT -> machine.announceReboot();
         }
-        return 0;
     }
 
     private ClusterLock lock() throws CommandFailure {

@@ -11,6 +11,7 @@ import java.util.List;
 /// Editors and build servers run them often, so they must start fast. They load neither picocli nor the server,
 /// and the launcher gives them their own class path and class-data archive.
 final class CheckCommands {
+    static final List<String> NAMES = List.of("validate", "explain", "schema");
     static final String USAGE = """
             Commands that only check user-data:
               validate [OPTIONS] FILE...  check user-data; - is standard input
@@ -45,7 +46,7 @@ final class CheckCommands {
 
     /// Whether a command line names one of these commands.
     static boolean knows(List<String> args) {
-        return !args.isEmpty() && List.of("validate", "explain", "schema").contains(args.getFirst());
+        return !args.isEmpty() && NAMES.contains(args.getFirst());
     }
 
     /// Runs one command line and returns the exit code.

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The command line of coreos-cloudinit. Its flags follow the rules of Go: one dash or two, and a value after
@@ -18,7 +19,7 @@ import java.util.TreeSet;
 ///
 /// @param values by name without dashes; switches are `true` or `false`
 record CloudinitFlags(Map<String, String> values) {
-    private static final Set<String> SWITCHES = Set.of(
+    static final Set<String> SWITCHES = Set.of(
             "validate",
             "version",
             "ignore-failure",
@@ -77,6 +78,20 @@ record CloudinitFlags(Map<String, String> values) {
             }
         }
         return new CloudinitFlags(values).withOem().checked();
+    }
+
+    /// The text for `-help`.
+    static String usage() {
+        StringBuilder text = new StringBuilder("""
+                Usage: coreos-cloudinit OPTION...
+                Applies the user-data of a -from-* datasource to this machine; -validate only checks it.
+
+                """);
+        new TreeSet<>(SWITCHES).forEach(name -> text.append("  -%s\n".formatted(name)));
+        new TreeMap<>(DEFAULTS)
+                .forEach((name, value) -> text.append(
+                        "  -%s VALUE%s\n".formatted(name, value.isEmpty() ? "" : " (default " + value + ")")));
+        return text.toString();
     }
 
     private static String truth(String name, String word) throws InvalidArguments {

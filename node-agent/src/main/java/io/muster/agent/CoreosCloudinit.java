@@ -4,6 +4,7 @@ import io.muster.agent.datasource.Datasource;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.Report;
+import io.muster.keyspace.server.process.GoFlag;
 import io.muster.keyspace.server.process.ProductVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -38,6 +39,10 @@ final class CoreosCloudinit {
 
     /// @param target the system to set up
     static int run(List<String> args, PrintWriter out, PrintWriter err, TargetSystem target) {
+        if (args.stream().anyMatch(GoFlag::isHelp)) {
+            out.print(CloudinitFlags.usage());
+            return 0;
+        }
         try {
             CloudinitFlags flags = CloudinitFlags.parse(args);
             return new CoreosCloudinit(out, err, target).act(flags);

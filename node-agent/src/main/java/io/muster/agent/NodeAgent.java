@@ -52,12 +52,16 @@ public final class NodeAgent {
         if (CheckCommands.knows(args)) {
             return CheckCommands.run(args, out, err);
         }
+        return commandLine(out, err).execute(args.toArray(String[]::new));
+    }
+
+    /// The parser of all commands except those of [CheckCommands].
+    static CommandLine commandLine(PrintWriter out, PrintWriter err) {
         return new CommandLine(new NodeAgent())
                 .setOut(out)
                 .setErr(err)
                 .setParameterExceptionHandler((fault, given) -> invalid(fault, err))
-                .setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, err))
-                .execute(args.toArray(String[]::new));
+                .setExecutionExceptionHandler((failure, command, parsed) -> failed(failure, err));
     }
 
     private static int invalid(ParameterException fault, PrintWriter err) {

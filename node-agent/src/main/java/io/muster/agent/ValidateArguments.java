@@ -24,7 +24,7 @@ record ValidateArguments(
         boolean online) {
     private static final List<String> VALUES =
             List.of("--format", "--private-ipv4", "--public-ipv4", "--private-ipv6", "--public-ipv6", "--machines");
-    private static final List<String> SWITCHES = List.of("--strict", "--online");
+    static final List<String> SWITCHES = List.of("--strict", "--online");
 
     static ValidateArguments read(List<String> args) throws InvalidArguments {
         List<String> files = new ArrayList<>();
@@ -40,6 +40,8 @@ record ValidateArguments(
                 files.add(word);
             } else if (SWITCHES.contains(word)) {
                 given.put(word, "");
+            } else if (SWITCHES.contains(name)) {
+                throw new InvalidArguments("%s takes no value; omit '%s'".formatted(name, word.substring(equals)));
             } else if (!VALUES.contains(name)) {
                 throw new InvalidArguments("unknown option %s".formatted(name));
             } else if (equals >= 0) {

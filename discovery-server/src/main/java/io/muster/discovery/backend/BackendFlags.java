@@ -75,6 +75,8 @@ public final class BackendFlags {
         Optional<String> cluster = flags.text(INITIAL_CLUSTER);
         if (cluster.isEmpty()) {
             flags.text(NAME).ifPresent(name -> flags.fault(NAME + "=" + name + " needs " + INITIAL_CLUSTER));
+            // Unused without peers, but a misspelled value is still an error.
+            var _ = flags.isOn(PEER_CLIENT_CERT_AUTH);
             Optional<TlsFiles> tls = flags.tls(ETCD_CERT_FILE, ETCD_KEY_FILE, ETCD_CA_FILE);
             return etcd.isEmpty() ? new BackendConfig.Standalone(dataDir) : new BackendConfig.External(etcd, tls);
         }

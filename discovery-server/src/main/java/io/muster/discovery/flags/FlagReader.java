@@ -1,5 +1,6 @@
 package io.muster.discovery.flags;
 
+import io.muster.keyspace.server.process.GoFlag;
 import io.muster.keyspace.server.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -37,7 +38,12 @@ public record FlagReader(Function<String, Optional<String>> given, List<String> 
 
     /// Whether a switch is on.
     public boolean isOn(String flag) {
-        return text(flag).filter(value -> !value.equals("false")).isPresent();
+        String value = text(flag).orElse("false");
+        Optional<Boolean> on = GoFlag.lenientTruth(value);
+        if (on.isEmpty()) {
+            fault("Invalid " + flag + " '" + value + "' given: use true or false");
+        }
+        return on.orElse(false);
     }
 
     /// A number for which 0 means no limit.

@@ -1,5 +1,6 @@
 package io.muster.etcdctl.line;
 
+import io.muster.keyspace.server.process.GoFlag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,19 +19,32 @@ public final class Arguments {
     private final Map<String, String> values = new HashMap<>();
     private final List<String> words = new ArrayList<>();
 
-    // Whether a flag stands before the first word.
-    private boolean flagsFirst;
+    // The positions of the words that look like flags.
+    private final List<Integer> unknownFlags = new ArrayList<>();
 
     private Arguments() {}
 
     /// Reads the flags before the first word. That word and everything after it remain words.
     public static Arguments leading(List<Flag> flags, List<String> line) throws BadFlag {
-        return new Arguments().read(flags, line, false);
+        return new Arguments().read(flags, line, 0, false);
     }
 
     /// Reads flags anywhere before `--`.
     public static Arguments everywhere(List<Flag> flags, List<String> line) throws BadFlag {
-        return new Arguments().read(flags, line, true);
+        return new Arguments().read(flags, line, Integer.MAX_VALUE, false);
+    }
+
+    /// Reads the flags of an etcdctl verb. As in 2.3.8, an unknown flag after a word is a word itself if the line
+    /// begins with a known flag. The caller must check these: see [#isUnknownFlag].
+    ///
+    /// @param programAt the position of the word that names a program to run, which ends the flags
+    public static Arguments ofVerb(List<Flag> flags, List<String> line, int programAt) throws BadFlag {
+        return new Arguments().read(flags, line, programAt, true);
+    }
+
+    /// Whether the word at this position begins with a dash and was not protected by `--`.
+    public boolean isUnknownFlag(int position) {
+        return unknownFlags.contains(position);
     }
 
     /// Adds the flags of an earlier part of the line; those of this part win.
@@ -66,7 +80,8 @@ public final class Arguments {
         return duration(text(flag));
     }
 
-    private Arguments read(List<Flag> flags, List<String> line, boolean anywhere) throws BadFlag {
+    private Arguments read(List<Flag> flags, List<String> line, int lastWord, boolean keepUnknown) throws BadFlag {
+        boolean flagsFirst = false;
         int next = 0;
         while (next < line.size()) {
             String word = line.get(next++);
@@ -76,7 +91,7 @@ public final class Arguments {
             if (!word.startsWith("-") || word.length() == 1) {
                 flagsFirst |= words.isEmpty() && !values.isEmpty();
                 words.add(word);
-                if (anywhere) {
+                if (words.size() <= lastWord) {
                     continue;
                 }
                 break;
@@ -85,22 +100,19 @@ public final class Arguments {
             int equals = word.indexOf('=', start);
             String name = equals < 0 ? word.substring(start) : word.substring(start, equals);
             Flag flag = named(flags, name);
-            if (flag == null && flagsFirst) {
-                // As in 2.3.8, every later argument is then a word.
+            if (flag == null && flagsFirst && keepUnknown) {
+                unknownFlags.add(words.size());
                 words.add(word);
                 continue;
             }
             if (flag == null) {
-                throw new BadFlag(
-                        word,
-                        "unknown option " + word + "; those for all commands stand before the command, and -- before a"
-                                + " value that begins with a dash");
+                throw BadFlag.unknown(word);
             }
             String value = equals < 0 ? null : word.substring(equals + 1);
             if (value == null && flag.kind() == Flag.Kind.SWITCH) {
                 value = "true";
             } else if (value == null) {
-                if (next == line.size()) {
+                if (next == line.size() || (line.get(next).startsWith("-") && GoFlag.isHelp(line.get(next)))) {
                     throw new BadFlag(word, "option " + word + " needs a value");
                 }
                 value = line.get(next++);
@@ -187,6 +199,13 @@ public final class Arguments {
         BadFlag(String word, String message) {
             super(message);
             this.word = word;
+        }
+
+        public static BadFlag unknown(String word) {
+            return new BadFlag(
+                    word,
+                    "unknown option " + word + "; those for all commands stand before the command, and -- before a"
+                            + " value that begins with a dash");
         }
 
         /// The flag as it was given.

@@ -200,7 +200,7 @@ final class FlagValues {
         if (value == null) {
             value = flag.kind().standsAlone() ? "true" : rest.pollFirst();
         }
-        if (value == null) {
+        if (value == null || (typed.value() == null && GoFlag.isHelp(value))) {
             usageFaults.add("flag needs an argument: -" + name);
             return;
         }

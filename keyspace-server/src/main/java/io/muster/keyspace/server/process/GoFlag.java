@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.process;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,25 @@ public record GoFlag(String name, @Nullable String value) {
         return equals < 0
                 ? new GoFlag(argument.substring(start), null)
                 : new GoFlag(argument.substring(start, equals), argument.substring(equals + 1));
+    }
+
+    /// Whether an argument asks for help. Unlike in Go, it is never the value of the preceding flag: users append it
+    /// to an unfinished command line.
+    public static boolean isHelp(String argument) {
+        return switch (argument) {
+            case "--help", "-help", "--h", "-h" -> true;
+            default -> false;
+        };
+    }
+
+    /// Like [#truth], but case-insensitive and with `yes`, `no`, `on` and `off`.
+    public static Optional<Boolean> lenientTruth(String word) {
+        String lower = word.toLowerCase(Locale.ROOT);
+        return switch (lower) {
+            case "yes", "on" -> Optional.of(true);
+            case "no", "off" -> Optional.of(false);
+            default -> truth(lower);
+        };
     }
 
     /// The value of a switch; empty when the word is none of Go's for true and false.
