@@ -13,6 +13,7 @@ x-member: &member
       condition: service_completed_successfully
   # Clients switch to the advertised URLs, so each member has one for the host and one for other containers.
   # HOST_PORT is never 2379: inside a container, that URL would reach the wrong member.
+  # There, cluster-health reports the host URL as refused before it succeeds with the other one.
   entrypoint:
     - /bin/sh
     - -ec
