@@ -87,6 +87,7 @@ class FleetIT extends OnSystemdMachines {
         assertTrue(overTcp.contains(" 403 ") && overTcp.contains("api_token_file"), overTcp);
 
         theWalkOfTheGuides(first, nodes);
+        new FleetOperations(nodes).run();
         aKilledDaemonMovesNothing(nodes);
         aFrozenKeyspaceRestartsNothing(nodes);
         machinesThatNeedARebootTakeTurns(nodes);

@@ -1,6 +1,7 @@
 package io.muster.fleetctl;
 
 import io.muster.fleet.api.Printout;
+import io.muster.fleet.plan.Cluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.store.UnitStatus;
@@ -26,8 +27,8 @@ interface Fleet {
 
     Optional<StoredUnit> unit(String name) throws IOException, CommandFailure;
 
-    /// Creates a unit, or gives it another file, with nothing to do yet.
-    void submit(String name, UnitFile file) throws IOException, CommandFailure;
+    /// Creates a unit, or gives it another file.
+    void submit(String name, UnitFile file, TargetState desired) throws IOException, CommandFailure;
 
     void setDesired(String name, TargetState state) throws IOException, CommandFailure;
 
@@ -51,5 +52,11 @@ interface Fleet {
     /// @param what `status`, or `journal` with its parameters
     default Optional<Printout> printout(String unit, String what) throws IOException, CommandFailure {
         return Optional.empty();
+    }
+
+    /// What the planners need.
+    default Cluster cluster() throws IOException, CommandFailure {
+        return new Cluster(
+                machines(), units().stream().map(StoredUnit::scheduled).toList());
     }
 }

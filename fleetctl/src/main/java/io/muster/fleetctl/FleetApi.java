@@ -15,9 +15,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -71,12 +73,19 @@ final class FleetApi implements Fleet {
     @Override
     public Optional<StoredUnit> unit(String name) throws IOException, CommandFailure {
         HttpResponse answer = send("GET", "/units/" + Server.escaped(name), "");
-        return answer.status() == 404 ? Optional.empty() : Optional.of(ApiJson.unit(read(accepted(answer))));
+        if (isUnknownUnit(answer)) {
+            return Optional.empty();
+        }
+        StoredUnit unit = ApiJson.unit(read(accepted(answer)));
+        if (!unit.name().equals(name)) {
+            throw foreign(answer);
+        }
+        return Optional.of(unit);
     }
 
     @Override
-    public void submit(String name, UnitFile file) throws IOException, CommandFailure {
-        accepted(send("PUT", "/units/" + Server.escaped(name), document(name, TargetState.INACTIVE, file.options())));
+    public void submit(String name, UnitFile file, TargetState desired) throws IOException, CommandFailure {
+        accepted(send("PUT", "/units/" + Server.escaped(name), document(name, desired, file.options())));
     }
 
     @Override
@@ -87,7 +96,7 @@ final class FleetApi implements Fleet {
     @Override
     public boolean destroy(String name) throws IOException, CommandFailure {
         HttpResponse answer = send("DELETE", "/units/" + Server.escaped(name), "");
-        return answer.status() != 404 && accepted(answer).status() / 100 == 2;
+        return !isUnknownUnit(answer) && accepted(answer).status() / 100 == 2;
     }
 
     @Override
@@ -132,11 +141,38 @@ final class FleetApi implements Fleet {
         do {
             String separator = target.contains("?") ? "&" : "?";
             String next = token.isEmpty() ? target : target + separator + "nextPageToken=" + Server.escaped(token);
-            JsonValue page = read(accepted(send("GET", next, "")));
+            HttpResponse response = accepted(send("GET", next, ""));
+            JsonValue.Members page = read(response);
+            if (!page.values().isEmpty()
+                    && Collections.disjoint(page.values().keySet(), Set.of(name, "nextPageToken"))) {
+                throw foreign(response);
+            }
             page.member(name).map(JsonValue::items).orElse(List.of()).forEach(value -> all.add(item.apply(value)));
             token = page.text("nextPageToken");
         } while (!token.isEmpty());
         return all;
+    }
+
+    /// Any web server can respond with 404, so the body must be fleet's.
+    private static boolean isUnknownUnit(HttpResponse response) throws IOException {
+        if (response.status() != 404) {
+            return false;
+        }
+        try {
+            Optional<JsonValue> error = JsonValue.parse(response.text()).member("error");
+            if (error.flatMap(body -> body.member("code")).isPresent()
+                    && Set.of("", "unit does not exist").contains(reason(response.text()))) {
+                return true;
+            }
+        } catch (IllegalArgumentException _) {
+            // reported below, like JSON of another kind
+        }
+        throw foreign(response);
+    }
+
+    private static IOException foreign(HttpResponse response) {
+        return new IOException("the response (HTTP " + response.status()
+                + ") is not from the fleet API: check --endpoint, or add --driver=etcd if it names etcd");
     }
 
     private static HttpResponse accepted(HttpResponse answer) throws ApiRefusal {
@@ -158,7 +194,7 @@ final class FleetApi implements Fleet {
         }
     }
 
-    private static JsonValue read(HttpResponse answer) throws IOException {
+    private static JsonValue.Members read(HttpResponse answer) throws IOException {
         try {
             if (JsonValue.parse(answer.text()) instanceof JsonValue.Members members) {
                 return members;

@@ -1,7 +1,7 @@
 package io.muster.fleetctl;
 
+import io.muster.fleet.plan.Admission;
 import io.muster.fleet.plan.Machine;
-import io.muster.fleet.plan.Requirements;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
@@ -70,13 +70,11 @@ final class FleetKeyspace implements Fleet {
     }
 
     @Override
-    public void submit(String name, UnitFile file) throws IOException {
+    public void submit(String name, UnitFile file, TargetState desired) throws IOException {
         change(() -> {
             // what the API would refuse, for no daemon looks at it here
-            Requirements.of(UnitName.parse(name), file).refusal().ifPresent(reason -> {
-                throw new IllegalArgumentException(reason);
-            });
-            registry.put(name, file, TargetState.INACTIVE);
+            Admission.check(UnitName.parse(name), file, registry.scheduled());
+            registry.put(name, file, desired);
         });
     }
 

@@ -4,7 +4,6 @@ import io.muster.fleet.plan.Cluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.plan.MovePlan;
 import io.muster.fleet.plan.MovePlanner;
-import io.muster.fleet.store.StoredUnit;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +16,7 @@ final class MoveVerbs {
         Machine machine = given(session, session.fleet().machines());
         String place = MachineNames.place(machine, false);
         if (session.line().isSet(Options.DRY_RUN)) {
-            Cluster cluster = cluster(session);
+            Cluster cluster = session.fleet().cluster();
             show(session, cluster, MovePlanner.drain(cluster, machine.id()));
             return 0;
         }
@@ -26,13 +25,13 @@ final class MoveVerbs {
         session.err()
                 .println(place + " gets no new units from now on. To open it again: fleetctl uncordon "
                         + MachineNames.brief(machine.id()));
-        Cluster cluster = cluster(session);
+        Cluster cluster = session.fleet().cluster();
         MovePlan plan = MovePlanner.drain(cluster, machine.id());
         show(session, cluster, plan);
         while (!plan.moves().isEmpty()) {
             new Moves(session, cluster, plan).run();
             // others may have closed a machine meanwhile, or started units
-            cluster = cluster(session);
+            cluster = session.fleet().cluster();
             MovePlan rest = MovePlanner.drain(cluster, machine.id());
             if (!rest.moves().isEmpty()
                     || !rest.staying().keySet().equals(plan.staying().keySet())) {
@@ -54,7 +53,7 @@ final class MoveVerbs {
     }
 
     static int rebalance(Session session) throws IOException, CommandFailure, InterruptedException {
-        Cluster cluster = cluster(session);
+        Cluster cluster = session.fleet().cluster();
         MovePlan plan = MovePlanner.rebalance(cluster);
         show(session, cluster, plan);
         if (!session.line().isSet(Options.DRY_RUN)) {
@@ -88,12 +87,5 @@ final class MoveVerbs {
             session.out().println(unit.getKey() + " stays: " + unit.getValue());
         }
         session.out().flush();
-    }
-
-    private static Cluster cluster(Session session) throws IOException, CommandFailure {
-        Fleet fleet = session.fleet();
-        return new Cluster(
-                fleet.machines(),
-                fleet.units().stream().map(StoredUnit::scheduled).toList());
     }
 }

@@ -2,9 +2,7 @@ package io.muster.fleetctl;
 
 import io.muster.fleet.plan.Cluster;
 import io.muster.fleet.plan.MovePlan;
-import io.muster.fleet.plan.Requirements;
 import io.muster.fleet.plan.ScheduledUnit;
-import io.muster.fleet.unit.UnitName;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,9 +22,7 @@ final class Moves {
         this.plan = plan;
         plan.moves().forEach(move -> open.put(move.unit(), move));
         for (ScheduledUnit unit : cluster.units()) {
-            peers.put(
-                    unit.name(),
-                    Requirements.of(new UnitName(unit.name()), unit.file()).peers());
+            peers.put(unit.name(), unit.requirements().peers());
         }
     }
 
@@ -51,11 +47,20 @@ final class Moves {
             for (String peer : peers.getOrDefault(unit, List.of())) {
                 move(peer);
             }
-            if (session.fleet().move(unit, move.from(), move.to())) {
+            if (session.fleet().move(unit, move.from(), move.to()) || hasFollowed(move)) {
                 done.add(move);
             } else {
                 session.err().println(unit + " has not moved: the cluster has changed since the plan was made");
             }
         }
+    }
+
+    /// Whether the engine has already sent a unit after the one it must be with.
+    private boolean hasFollowed(MovePlan.Move move) throws IOException, CommandFailure {
+        return !peers.getOrDefault(move.unit(), List.of()).isEmpty()
+                && session.fleet()
+                        .unit(move.unit())
+                        .filter(unit -> !unit.isOn(move.from()))
+                        .isPresent();
     }
 }

@@ -45,7 +45,7 @@ final class RemoteVerbs {
 
     static int journal(Session session) throws IOException, CommandFailure, InterruptedException {
         StoredUnit unit = existing(
-                session, words(session, "One unit file must be provided").getFirst());
+                session, words(session, "One unit file must be provided.").getFirst());
         if (unit.isGlobal()) {
             throw new CommandFailure("Unable to retrieve journal of global unit " + unit.name() + ".");
         }
@@ -73,8 +73,12 @@ final class RemoteVerbs {
         List<String> words = line.words();
         String machine = line.get(Options.MACHINE);
         String unit = line.get(Options.UNIT);
+        if (!machine.isEmpty() && !unit.isEmpty()) {
+            throw new CommandFailure("Both machine and unit flags provided, please specify only one.");
+        }
         if (machine.isEmpty() && unit.isEmpty()) {
-            String target = words(session, "Provide one machine or unit").getFirst();
+            String target = words(session, "Unable to proceed: one machine or unit must be provided")
+                    .getFirst();
             words = words.subList(1, words.size());
             machine = target;
             unit = target;
@@ -126,15 +130,30 @@ final class RemoteVerbs {
 
     private static Optional<String> find(Session session, String machine, String unit)
             throws IOException, CommandFailure {
-        if (!machine.isEmpty()) {
-            Optional<Machine> found = MachineNames.beginningWith(session.fleet().machines(), machine);
-            if (found.isPresent()) {
-                return found.map(Machine::id);
-            }
+        List<String> ids = session.fleet().machines().stream()
+                .map(Machine::id)
+                .filter(id -> !machine.isEmpty() && id.startsWith(machine))
+                .toList();
+        // an ambiguous prefix such as "db" may still name a unit
+        if (unit.isEmpty() && ids.size() > 1) {
+            throw new CommandFailure("Unable to proceed: found more than one machine");
         }
-        return unit.isEmpty()
-                ? Optional.empty()
-                : session.fleet().unit(new UnitArgument(unit).name()).flatMap(StoredUnit::machine);
+        Optional<String> byId = ids.size() == 1 ? Optional.of(ids.getFirst()) : Optional.empty();
+        Optional<StoredUnit> stored =
+                unit.isEmpty() ? Optional.empty() : session.fleet().unit(new UnitArgument(unit).name());
+        Optional<String> byUnit = stored.flatMap(StoredUnit::machine);
+        if (unit.isEmpty() && byId.isEmpty()) {
+            throw new CommandFailure("Unable to proceed: machine does not exist");
+        }
+        if (machine.isEmpty() && stored.filter(found -> !found.isGlobal()).isEmpty()) {
+            throw new CommandFailure(
+                    "Unable to proceed: " + (stored.isEmpty() ? "unit does not exist" : "global units unsupported"));
+        }
+        if (byId.isPresent() && byUnit.isPresent() && !byId.equals(byUnit)) {
+            throw new CommandFailure("Unable to proceed: ambiguous argument, both machine and unit found for `" + unit
+                    + "`. Use --machine or --unit.");
+        }
+        return byId.or(() -> byUnit);
     }
 
     private static boolean asksDaemon(Session session, StoredUnit unit) {

@@ -1,6 +1,7 @@
 package io.muster.fleetctl;
 
 import io.muster.fleet.store.StoredUnit;
+import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ final class StateVerbs {
     static int stop(Session session) throws IOException, CommandFailure, InterruptedException {
         List<StoredUnit> units = known(session);
         for (StoredUnit unit : units) {
-            if (unit.desired() == TargetState.INACTIVE) {
+            if (unit.desired() == TargetState.INACTIVE && !unit.isGlobal()) {
                 throw new CommandFailure("Unable to stop unit " + unit.name() + " in state inactive");
             }
         }
@@ -65,26 +66,30 @@ final class StateVerbs {
 
     static int restart(Session session) throws IOException, CommandFailure, InterruptedException {
         Waiting waiting = new Waiting(session);
-        for (UnitArgument argument : given(session)) {
+        List<UnitArgument> given = given(session);
+        new Creation(session, TargetState.INACTIVE).run(given);
+        for (UnitArgument argument : given) {
             String name = argument.name();
             Optional<StoredUnit> found = session.fleet().unit(name);
             if (found.isEmpty()) {
                 throw new CommandFailure("Error creating units: " + argument.missing());
             }
             StoredUnit unit = found.get();
-            if (unit.desired() != TargetState.LAUNCHED) {
+            if (unit.desired() == TargetState.INACTIVE) {
                 session.err()
                         .println("Unable to restart unit " + name + " in state "
                                 + unit.desired().word());
             } else if (unit.isGlobal()) {
                 throw new CommandFailure("Unable to restart global unit " + name + ": stop it, then start it");
             } else {
-                session.fleet().setDesired(name, TargetState.LOADED);
-                waiting.until(name, TargetState.LOADED);
+                if (unit.desired() == TargetState.LAUNCHED) {
+                    session.fleet().setDesired(name, TargetState.LOADED);
+                    waiting.until(name, TargetState.LOADED);
+                }
                 waiting.untilStopped(name);
                 session.fleet().setDesired(name, TargetState.LAUNCHED);
                 waiting.until(name, TargetState.LAUNCHED);
-                waiting.untilActive(name);
+                waiting.untilActive(List.of(name));
             }
         }
         return 0;
@@ -96,12 +101,16 @@ final class StateVerbs {
         if (given.isEmpty()) {
             return 0;
         }
-        new Creation(session, state).run(given);
+        List<String> created = new Creation(session, state).run(given);
         List<String> changed = new ArrayList<>();
-        for (UnitArgument argument : given) {
-            Optional<StoredUnit> unit = session.fleet().unit(argument.name());
-            if (unit.isPresent() && unit.get().desired() != state && change(session, unit.get(), state, verb)) {
-                changed.add(argument.name());
+        List<StoredUnit> unchanged = new ArrayList<>();
+        for (String name : given.stream().map(UnitArgument::name).distinct().toList()) {
+            StoredUnit unit =
+                    session.fleet().unit(name).orElseThrow(() -> new IOException("unable to find unit " + name));
+            if (unit.desired() == state && !created.contains(name)) {
+                unchanged.add(unit);
+            } else if (change(session, unit, state, verb)) {
+                changed.add(name);
             }
         }
         boolean starts = state == TargetState.LAUNCHED;
@@ -115,19 +124,40 @@ final class StateVerbs {
         for (String name : changed) {
             waiting.until(name, state);
         }
-        for (String name : starts ? changed : List.<String>of()) {
-            waiting.untilActive(name);
+        if (starts) {
+            waiting.untilActive(changed);
+            for (StoredUnit unit : unchanged) {
+                checkLaunched(session, unit);
+            }
         }
         return 0;
     }
 
+    /// Starting a launched unit changes nothing, which must not look like success if it has failed.
+    private static void checkLaunched(Session session, StoredUnit unit) throws IOException, CommandFailure {
+        for (UnitStatus status : session.fleet().states(unit.name())) {
+            if (unit.isOn(status.machine())) {
+                String message =
+                        "Unit %1$s is already launched, but not running (%2$s). To start it again: fleetctl restart %1$s"
+                                .formatted(unit.name(), status.failure().orElse("it is inactive"));
+                if (status.failure().isPresent()) {
+                    throw new CommandFailure(message);
+                }
+                if (!status.isUp()
+                        && unit.current() == TargetState.LAUNCHED
+                        && !unit.behavior().mayBeInactive()) {
+                    session.err().println(message);
+                }
+            }
+        }
+    }
+
     private static int lower(Session session, List<StoredUnit> units, TargetState state, String verb, String done)
             throws IOException, CommandFailure, InterruptedException {
-        Waiting waiting = new Waiting(session);
         List<String> changed = new ArrayList<>();
         for (StoredUnit unit : units) {
             // A unit without a machine has nothing to end.
-            if (unit.desired() != state
+            if ((unit.desired() != state || unit.isGlobal())
                     && change(session, unit, state, verb)
                     && unit.current() != TargetState.INACTIVE) {
                 changed.add(unit.name());
@@ -136,6 +166,8 @@ final class StateVerbs {
         if (session.line().isSet(Options.NO_BLOCK)) {
             trigger(session, changed, verb);
         } else {
+            Waiting waiting =
+                    new Waiting(session, "Failed to " + verb + " units [" + String.join(" ", changed) + "]. err: ");
             for (String name : changed) {
                 waiting.until(name, state);
             }

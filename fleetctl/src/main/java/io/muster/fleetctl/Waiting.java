@@ -7,6 +7,7 @@ import io.muster.fleet.unit.TargetState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,17 +15,29 @@ import java.util.Optional;
 final class Waiting {
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final Duration EXPLAIN = Duration.ofSeconds(8);
+    // a refusal may only mean that a required unit arrives a moment later
+    private static final Duration REFUSAL = Duration.ofSeconds(3);
     private static final int TIMEOUTS_WITHOUT_API = 10;
 
     private final Session session;
     private final Deadline end;
+    private final boolean unlimited;
+    private final String timeoutPrefix;
+    private final Map<String, Deadline> refused = new HashMap<>();
     private final Map<String, String> places = new HashMap<>();
 
     /// Begins the time of `--block-attempts`, for all units together.
     Waiting(Session session) throws CommandFailure {
+        this(session, "Error waiting for unit states, exit status: ");
+    }
+
+    Waiting(Session session, String timeoutPrefix) throws CommandFailure {
+        this.timeoutPrefix = timeoutPrefix;
         this.session = session;
         int attempts = session.line().number(Options.BLOCK_ATTEMPTS);
-        this.end = attempts == 0 ? Deadline.NONE : Deadline.in(ATTEMPT.multipliedBy(attempts));
+        this.unlimited = attempts <= 0;
+        this.end = unlimited ? Deadline.NONE : Deadline.in(ATTEMPT.multipliedBy(attempts));
     }
 
     /// A question to the API, which is asked until it has an answer.
@@ -51,6 +64,7 @@ final class Waiting {
         String place = await(name, state.word(), () -> {
             StoredUnit unit = unit(name);
             if (unit.current() != state) {
+                checkRefusal(unit);
                 return Optional.empty();
             }
             return Optional.of(state == TargetState.INACTIVE ? "" : place(unit));
@@ -65,30 +79,69 @@ final class Waiting {
             if (unit.isEmpty()) {
                 return Optional.of("destroyed");
             }
-            return unit.get().isOn(from) || unit.get().current() != unit.get().desired()
+            boolean arrived =
+                    !unit.get().isOn(from) && unit.get().current() == unit.get().desired();
+            if (!arrived) {
+                checkRefusal(unit.get());
+            }
+            return !arrived
+                            || session.fleet().states(name).stream()
+                                    .anyMatch(status -> status.machine().equals(from) && status.isUp())
                     ? Optional.empty()
                     : Optional.of(unit.get().desired().word() + place(unit.get()));
         });
         tell("Unit " + name + " " + moved);
     }
 
-    /// Waits while a started unit is activating. A oneshot that has done its work is started, too.
-    void untilActive(String name) throws IOException, CommandFailure, InterruptedException {
+    private void checkRefusal(StoredUnit unit) throws IOException, CommandFailure {
+        Optional<UnitStatus> status =
+                unit.machine().isEmpty() || unit.desired() == TargetState.INACTIVE ? Optional.empty() : status(unit);
+        String problem = status.filter(own -> own.hash().equals(unit.file().hash()))
+                .map(UnitStatus::problem)
+                .orElse("");
+        if (problem.isEmpty()) {
+            refused.remove(unit.name());
+        } else if (refused.computeIfAbsent(unit.name(), _ -> Deadline.in(REFUSAL))
+                        .hasPassed()
+                || end.hasPassed()) {
+            throw new CommandFailure("Error waiting for units: unit " + unit.name() + place(unit) + ": " + problem);
+        }
+    }
+
+    /// Waits while started units are activating. A oneshot that has done its work is started, too.
+    void untilActive(List<String> names) throws IOException, CommandFailure, InterruptedException {
+        if (names.isEmpty()) {
+            return;
+        }
+        for (String name : names) {
+            untilActive(name, false);
+        }
+        // A simple service is active for a moment even if its program does not exist.
+        Thread.sleep(ATTEMPT);
+        for (String name : names) {
+            untilActive(name, true);
+        }
+    }
+
+    private void untilActive(String name, boolean wasActive) throws IOException, CommandFailure, InterruptedException {
         // Before its machine reports, the last report may be of the time before the start.
         Deadline settled = Deadline.in(ATTEMPT);
         await(name, "active", () -> {
             StoredUnit unit = unit(name);
             Optional<UnitStatus> status = status(unit);
             String active = status.map(UnitStatus::activeState).orElse("unknown");
-            boolean restarts = status.map(UnitStatus::subState).orElse("").equals("auto-restart");
-            boolean oneshot = unit.file().last("Service", "Type").orElse("").equals("oneshot");
-            if (active.equals("active") || active.equals("reloading") || (oneshot && active.equals("inactive"))) {
+            Optional<String> failure = status.flatMap(UnitStatus::failure);
+            boolean finished =
+                    active.equals("inactive") && (wasActive || unit.behavior().mayBeInactive());
+            if (failure.isEmpty()
+                    && (finished || status.filter(UnitStatus::isActive).isPresent())) {
                 return Optional.of(active);
             }
-            if (settled.hasPassed() && (restarts || !active.equals("activating"))) {
+            boolean changing =
+                    failure.isEmpty() && status.filter(UnitStatus::isUp).isPresent();
+            if (!changing && (wasActive || settled.hasPassed())) {
                 throw new CommandFailure("Failed to find an active unit " + name + " within " + ATTEMPT.toSeconds()
-                        + "s: it is " + (restarts ? "failing again and again" : active) + ". See: fleetctl status "
-                        + name);
+                        + "s: " + failure.orElse("it is " + active) + ". See: fleetctl status " + name);
             }
             return Optional.empty();
         });
@@ -143,6 +196,8 @@ final class Waiting {
     private <T> T await(String name, String state, Question<T> question)
             throws IOException, CommandFailure, InterruptedException {
         Deadline patience = patience();
+        Deadline explain = Deadline.in(EXPLAIN);
+        String explained = "";
         while (true) {
             try {
                 Optional<T> answer = question.ask();
@@ -150,6 +205,10 @@ final class Waiting {
                     return answer.get();
                 }
                 patience = patience();
+                if (unlimited && explain.hasPassed()) {
+                    explain = Deadline.in(EXPLAIN);
+                    explained = explain(name, explained);
+                }
             } catch (FleetAway e) {
                 if (patience.hasPassed()) {
                     throw e;
@@ -157,11 +216,20 @@ final class Waiting {
             }
             if (end.hasPassed()) {
                 String reason = "timed out waiting for unit " + name + " to report state " + state;
-                throw new CommandFailure("Error waiting for units: " + reason
-                        + "\nError waiting for unit states, exit status: " + reason);
+                throw new CommandFailure("Error waiting for units: " + reason + "\n" + timeoutPrefix + reason);
             }
             Thread.sleep(PAUSE);
         }
+    }
+
+    /// Prints the reason for the wait if it has changed, and returns it.
+    private String explain(String name, String previous) throws IOException, CommandFailure {
+        Optional<StoredUnit> unit = session.fleet().unit(name);
+        String reason = unit.isPresent() ? WaitReason.of(session.fleet(), unit.get()) : "it is still stopping";
+        if (!reason.equals(previous)) {
+            session.err().println("Waiting for unit " + name + ": " + reason);
+        }
+        return reason;
     }
 
     /// How long the API may be away. It is while its keyspace elects a leader.

@@ -32,14 +32,19 @@ class BadInputTest extends WithCluster {
     @Test
     void aDirectoryInsteadOfAFile() throws IOException {
         Path folder = Files.createDirectory(dir.resolve("a.service"));
-        refused("Error creating units: " + folder + " is a directory, not a unit file\n", "submit", folder.toString());
+        refused(
+                "Error creating units: failed getting Unit(" + folder + ") from file: read " + folder
+                        + ": is a directory\n",
+                "submit",
+                folder.toString());
     }
 
     @Test
     void aFileWithAWrongLine() throws IOException {
         String file = file("a.service", "[Service]\nExecStart\n");
         refused(
-                "Error creating units: " + file + " is no unit file: found no '=' in line: ExecStart\n",
+                "Error creating units: failed getting Unit(" + file + ") from file:"
+                        + " unexpected newline encountered while parsing option name: no '=' in line: ExecStart\n",
                 "submit",
                 file);
     }

@@ -120,7 +120,7 @@ class RemoteTest extends WithCluster {
         check(1, "", "Unit idle.service does not appear to be loaded.\n", "status", "idle");
         check(1, "", "Unit idle.service does not appear to be running.\n", "journal", "idle");
         check(1, "", "Unable to proceed: could not find matching unit or machine\n", "ssh", "idle");
-        check(1, "", "Unable to proceed: found more than one machine\n", "ssh", "0");
+        check(1, "", "Unable to proceed: found more than one machine\n", "ssh", "--machine=0");
     }
 
     @Test
@@ -152,5 +152,19 @@ class RemoteTest extends WithCluster {
 
     private String calls() throws IOException {
         return Files.readString(dir.resolve("calls"));
+    }
+
+    @Test
+    void sshExplainsTargetsItCannotUse() {
+        check(1, "", "Unable to proceed: could not find matching unit or machine\n", "ssh", "0");
+        check(1, "", "Unable to proceed: machine does not exist\n", "ssh", "--machine=ff");
+        check(1, "", "Unable to proceed: unit does not exist\n", "ssh", "--unit=none");
+        check(
+                1,
+                "",
+                "Both machine and unit flags provided, please specify only one.\n",
+                "ssh",
+                "--unit=a",
+                "--machine=0a");
     }
 }

@@ -51,7 +51,14 @@ final class TestCluster implements AutoCloseable {
         machines.setMetadata(FIRST, "zone", "b");
         add(new Machine(SECOND, "10.0.0.2", Map.of()));
         api = new ApiServer(
-                new FleetApi(registry, machines, (_, question) -> answer(question), () -> "", () -> true, PAGE),
+                new FleetApi(
+                        registry,
+                        registry::scheduled,
+                        machines,
+                        (_, question) -> answer(question),
+                        () -> "",
+                        () -> true,
+                        PAGE),
                 new Access(true, Optional.empty(), Optional.empty()));
         api.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         api.listen(socket());

@@ -175,7 +175,8 @@ final class RunningNode {
                 options.unitsDirectory(),
                 options.flag("disable_engine"),
                 options.flag("disable_watches"),
-                options.flag("fence"));
+                options.flag("fence"),
+                options.flag("disable_remote_journal"));
         KeyspaceClient client = client(options);
         return new Turn(options, machine, client, new FleetNode(settings, client, systemd));
     }

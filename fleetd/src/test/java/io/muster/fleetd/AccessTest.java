@@ -47,6 +47,7 @@ class AccessTest {
             HttpClient.newHttpClient());
     private final FleetApi api = new FleetApi(
             new Registry(client, Key.of("/fleet")),
+            List::of,
             new Machines(client, Key.of("/fleet")),
             (_, _) -> new Answer(404, ""),
             () -> "",

@@ -18,8 +18,10 @@ import io.muster.keyspace.Key;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +59,9 @@ class ApiTest {
         registry = new Registry(client, Key.of("/fleet"));
         machines = new Machines(client, Key.of("/fleet"));
         server = new ApiServer(
-                new FleetApi(registry, machines, this::answer, () -> "m 1\n", () -> connected, PAGE), OPEN);
+                new FleetApi(
+                        registry, registry::scheduled, machines, this::answer, () -> "m 1\n", () -> connected, PAGE),
+                OPEN);
         server.listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         socket = directory.resolve("fleet.sock");
         server.listen(socket);
@@ -306,6 +310,28 @@ class ApiTest {
 
     @Test
     void aBodyThatIsTooLongIsRefusedWithTheLimit() throws Exception {
-        refuse(413, "a body may have 4194304 bytes at most", "PUT", "/units/a.service", " ".repeat((4 << 20) + 1));
+        // only the head: a client that is still sending may lose the response when the server closes the connection
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
+            String head = "PUT /fleet/v1/units/a.service HTTP/1.0\r\nContent-Length: 4194305\r\n\r\n";
+            socket.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+            String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(response.contains(" 413 ") && response.contains("4194304 bytes at most"), response);
+        }
+    }
+
+    @Test
+    void bodiesThatExpandInMemoryAreRefused() throws Exception {
+        refuse(
+                400,
+                "unable to decode body: Token count (1000001) exceeds the maximum allowed (1000000)",
+                "PUT",
+                "/units/a.service",
+                "[" + "0,".repeat(1_100_000) + "0]");
+        refuse(
+                400,
+                "unable to decode body: a unit may have 100000 lines at most",
+                "PUT",
+                "/units/a.service",
+                "{\"options\":[{\"section\":\"S\",\"name\":\"a\",\"value\":\"" + "\\na=".repeat(100_000) + "\"}]}");
     }
 }

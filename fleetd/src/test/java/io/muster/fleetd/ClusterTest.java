@@ -80,7 +80,7 @@ class ClusterTest {
         KeyspaceClient own = etcd.client();
         var machine = new Machine(id, "127.0.0.1", Map.of());
         var settings = new FleetNode.Settings(
-                ROOT, machine, ttl, Duration.ofMillis(500), units, false, false, ttl.equals(FENCED));
+                ROOT, machine, ttl, Duration.ofMillis(500), units, false, false, ttl.equals(FENCED), false);
         var node = new FleetNode(settings, own, systemd);
         node.start();
         return new Member(node, systemd, own);

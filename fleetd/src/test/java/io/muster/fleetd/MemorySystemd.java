@@ -23,6 +23,8 @@ public final class MemorySystemd implements Systemd {
     private final List<String> calls = new ArrayList<>();
     private final Set<String> refused = new HashSet<>();
     private final Set<String> masked = new HashSet<>();
+    private final Set<String> slow = new HashSet<>();
+    private final Map<String, Long> restarts = new HashMap<>();
 
     /// The starts, stops and reloads in order, such as `start a.service`.
     public synchronized List<String> allCalls() {
@@ -100,7 +102,30 @@ public final class MemorySystemd implements Systemd {
         if (!known.containsKey(unit)) {
             return;
         }
-        change("stop", unit, new Activity("loaded", "inactive", "dead"));
+        boolean lingers = slow.contains(unit) && !known.get(unit).active().equals("inactive");
+        change(
+                "stop",
+                unit,
+                lingers ? new Activity("loaded", "deactivating", "stop") : new Activity("loaded", "inactive", "dead"));
+    }
+
+    /// Makes a unit's stop last until [#end] or [#kill].
+    synchronized void stopSlowly(String unit) {
+        slow.add(unit);
+    }
+
+    synchronized void crashAndRestart(String unit) {
+        restarts.merge(unit, 1L, Long::sum);
+    }
+
+    @Override
+    public synchronized void kill(String unit) throws IOException {
+        change("kill", unit, new Activity("loaded", "failed", "failed"));
+    }
+
+    @Override
+    public synchronized long restarts(String service) {
+        return restarts.getOrDefault(service, 0L);
     }
 
     private void change(String verb, String unit, Activity after) throws IOException {

@@ -2,6 +2,7 @@ package io.muster.fleetd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Registry;
@@ -70,7 +71,8 @@ class PrintoutTest {
     private FleetNode node(String id, Path directory) {
         var machine = new Machine(id, "127.0.0.1", Map.of());
         Duration often = Duration.ofMillis(500);
-        var settings = new FleetNode.Settings(ROOT, machine, TTL, often, directory.resolve(id), false, false, false);
+        var settings = new FleetNode.Settings(
+                ROOT, machine, TTL, often, directory.resolve(id), false, false, false, id.equals("private"));
         var node = new FleetNode(settings, client, new MemorySystemd());
         node.start();
         return node;
@@ -146,5 +148,16 @@ class PrintoutTest {
         receiving.take(received.getFirst(), LIMIT);
         receiving.answer(received.getFirst(), new Answer(200, "ü".repeat(1 << 20)));
         assertEquals(1 << 20, answer.join().text().length());
+    }
+
+    @Test
+    void remoteJournalCanBeDisabled(@TempDir Path directory) {
+        second.leave();
+        second = node("private", directory);
+        launch("p.service", "private");
+        for (String path : List.of("p.service/status", "p.service/journal")) {
+            String response = get(path);
+            assertTrue(response.startsWith("503 ") && response.contains("disable_remote_journal"), response);
+        }
     }
 }

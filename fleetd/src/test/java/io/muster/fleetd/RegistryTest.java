@@ -123,7 +123,7 @@ class RegistryTest {
     @Test
     void unitsThatSomebodyRemovesAllAtOnceAreKnownNoMore() throws Exception {
         var registry = new Registry(client, Key.of("/cleared"));
-        var known = new KnownUnits(client, Key.of("/cleared"), true);
+        var known = new KnownUnits(client, Key.of("/cleared"), registry.files(), true);
         registry.put("a.service", FILE, TargetState.LOADED);
         registry.put("b.service", FILE, TargetState.LOADED);
         assertEquals(2, known.all().size());
@@ -138,13 +138,13 @@ class RegistryTest {
         Key root = Key.of("/missed");
         var registry = new Registry(client, root);
         try (KeyspaceClient own = etcd.client()) {
-            var known = new KnownUnits(own, root, true);
+            var known = new KnownUnits(own, root, registry.files(), true);
             assertEquals(List.of(), known.all());
             registry.put("a.service", FILE, TargetState.LAUNCHED);
             assertEquals(List.of(), known.all(), "nobody has followed yet");
             own.endWatches();
             assertEquals(KnownUnits.Concern.THIS_MACHINE, known.follow(MACHINE));
-            assertEquals(registry.units(), known.all());
+            assertEquals(registry.scheduled(), known.all());
         }
     }
 

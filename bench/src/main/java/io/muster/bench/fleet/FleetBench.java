@@ -12,7 +12,6 @@ import io.muster.fleet.plan.Machine;
 import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Registry;
-import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.store.KnownUnits;
@@ -107,7 +106,7 @@ public final class FleetBench {
             row("a new unit until it runs, ms", millis(startTimes(machines, registry)), 2_000);
             row(
                     "a full pass of the engine, ms",
-                    millis(passes(known, new KnownUnits(machines.client(), Machines.ROOT, true))),
+                    millis(passes(known, new KnownUnits(machines.client(), Machines.ROOT, registry.files(), true))),
                     100);
             row("an idle fleetd, resident MB", megabytes(keyspace.clientUrl(0), data), 80);
         } finally {
@@ -206,8 +205,7 @@ public final class FleetBench {
         for (int i = 0; i < ROUNDS; i++) {
             long begun = System.nanoTime();
             List<Machine> present = machines.list();
-            List<ScheduledUnit> all =
-                    units.all().stream().map(StoredUnit::scheduled).toList();
+            List<ScheduledUnit> all = units.all();
             if (!EnginePlanner.plan(new Cluster(present, all)).tasks().isEmpty()) {
                 throw new IllegalStateException("the fleet is not at rest");
             }

@@ -66,6 +66,7 @@ final class Machines implements AutoCloseable {
                     directory.resolve(id),
                     false,
                     false,
+                    false,
                     false);
             var systemd = new MemorySystemd();
             var node = new FleetNode(settings, client(), systemd);

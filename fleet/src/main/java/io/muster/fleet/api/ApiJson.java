@@ -9,6 +9,8 @@ import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitOption;
 import io.muster.keyspace.wire.JsonWriter;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,8 +49,9 @@ public final class ApiJson {
         json.open()
                 .member("hash", status.hash())
                 .member("machineID", status.machine())
-                .member("name", status.name())
-                .member("systemdActiveState", status.activeState())
+                .member("name", status.name());
+        member(json, "problem", status.problem());
+        json.member("systemdActiveState", status.activeState())
                 .member("systemdLoadState", status.loadState())
                 .member("systemdSubState", status.subState())
                 .close();
@@ -61,24 +64,31 @@ public final class ApiJson {
                 json.text("hash"),
                 json.text("systemdLoadState"),
                 json.text("systemdActiveState"),
-                json.text("systemdSubState"));
+                json.text("systemdSubState"),
+                json.text("problem"));
     }
 
-    /// Writes a unit.
+    /// Writes a unit option by option, so that a large one needs no buffer.
     ///
     /// @param listed whether the unit is one of a list, in which a global unit has a current state, too
-    public static void write(JsonWriter json, StoredUnit unit, boolean listed) {
+    public static void write(OutputStream out, StoredUnit unit, boolean listed) throws IOException {
         boolean global = unit.isGlobal();
-        json.open();
+        JsonWriter json = new JsonWriter().open();
         // what a global unit does is in the states of its machines
         if (!global || listed) {
             json.member("currentState", (global ? TargetState.INACTIVE : unit.current()).word());
         }
         json.member("desiredState", unit.desired().word());
-        unit.machine().filter(_ -> !global).ifPresent(machine -> json.member("machineID", machine));
+        member(json, "machineID", global ? "" : unit.machine().orElse(""));
         json.member("name", unit.name());
-        options(json, unit.file().options());
-        json.close();
+        String separator = ",\"options\":[";
+        for (UnitOption option : unit.file().options()) {
+            option(json.raw(separator), option);
+            out.write(json.toByteArray());
+            json = new JsonWriter();
+            separator = ",";
+        }
+        out.write(json.raw(unit.file().options().isEmpty() ? "}" : "]}").toByteArray());
     }
 
     public static StoredUnit unit(JsonValue json) {
@@ -98,20 +108,18 @@ public final class ApiJson {
     /// @param options those of its file; none to leave it as it is
     public static void write(JsonWriter json, String name, TargetState desired, List<UnitOption> options) {
         json.open().member("desiredState", desired.word()).member("name", name);
-        options(json, options);
+        if (!options.isEmpty()) {
+            json.member("options", options, ApiJson::option);
+        }
         json.close();
     }
 
-    private static void options(JsonWriter json, List<UnitOption> options) {
-        if (!options.isEmpty()) {
-            json.member("options", options, (item, option) -> {
-                item.open();
-                member(item, "name", option.name());
-                member(item, "section", option.section());
-                member(item, "value", option.value());
-                item.close();
-            });
-        }
+    private static void option(JsonWriter json, UnitOption option) {
+        json.open();
+        member(json, "name", option.name());
+        member(json, "section", option.section());
+        member(json, "value", option.value());
+        json.close();
     }
 
     public static void write(JsonWriter json, Printout printout) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,7 +29,17 @@ public sealed interface JsonValue {
     ///
     /// @throws IllegalArgumentException with the reason when it is no JSON
     static JsonValue parse(String text) {
-        try (JsonParser json = FACTORY.createParser(text)) {
+        return parse(FACTORY, text);
+    }
+
+    /// Like [#parse(String)], with a limit on tokens: a tree is many times larger than its text.
+    static JsonValue parseRequest(String text) {
+        var limits = StreamReadConstraints.builder().maxTokenCount(1_000_000).build();
+        return parse(JsonFactory.builder().streamReadConstraints(limits).build(), text);
+    }
+
+    private static JsonValue parse(JsonFactory factory, String text) {
+        try (JsonParser json = factory.createParser(text)) {
             if (json.nextToken() == null) {
                 throw new IllegalArgumentException("the document is empty");
             }
@@ -37,6 +48,9 @@ public sealed interface JsonValue {
             // the rest speaks of the parser
             String reason = e.getOriginalMessage().replaceFirst("(?s) ?[(\n].*", "");
             JsonLocation place = e.getLocation();
+            if (place == null) {
+                throw new IllegalArgumentException(e.getOriginalMessage().replaceFirst(", from `.*`", ""), e);
+            }
             throw new IllegalArgumentException(
                     "%s in line %d, column %d".formatted(reason, place.getLineNr(), place.getColumnNr()), e);
         } catch (IOException e) {
@@ -44,7 +58,8 @@ public sealed interface JsonValue {
         }
     }
 
-    private static JsonValue read(JsonParser json) throws IOException {
+    /// Reads the value at the parser's current token.
+    static JsonValue read(JsonParser json) throws IOException {
         JsonToken token = json.currentToken();
         if (token == JsonToken.START_OBJECT) {
             Map<String, JsonValue> members = new LinkedHashMap<>();

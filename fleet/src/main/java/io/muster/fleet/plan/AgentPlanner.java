@@ -55,7 +55,7 @@ public final class AgentPlanner {
         for (ScheduledUnit unit : wanted.values()) {
             LocalUnit local = kept.get(unit.name());
             if (local == null) {
-                loads.add(new AgentTask.Load(unit.name(), unit.file()));
+                loads.add(new AgentTask.Load(unit.name(), unit.file().hash()));
             }
             boolean launched = local != null && local.state() == TargetState.LAUNCHED;
             boolean launch = unit.desired() == TargetState.LAUNCHED;

@@ -2,18 +2,20 @@ package io.muster.fleet.plan;
 
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitName;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// A unit that shall be on a machine, with all that decides on which.
 ///
-/// @param rivals the conflicts of any unit, its own included, that name this one
-record Demand(ScheduledUnit unit, Requirements requirements, List<Glob> rivals) {
+/// @param conflicts the numbers of its conflict patterns
+/// @param rivals the conflicts of any unit, its own included, that name this one; bits, since every pattern may
+/// match every unit
+record Demand(ScheduledUnit unit, Requirements requirements, List<Integer> conflicts, BitSet rivals) {
     String name() {
         return unit.name();
     }
@@ -31,26 +33,28 @@ record Demand(ScheduledUnit unit, Requirements requirements, List<Glob> rivals) 
     /// that a thousand units that share one cost no more than one.
     static SortedMap<String, Demand> of(Collection<ScheduledUnit> units) {
         SortedMap<String, Demand> demands = new TreeMap<>();
-        Set<Glob> conflicts = new HashSet<>();
+        Map<Glob, Integer> conflicts = new HashMap<>();
         for (ScheduledUnit unit : units) {
             UnitName name = new UnitName(unit.name());
             if (unit.desired() != TargetState.INACTIVE && !name.isTemplate()) {
-                Requirements requirements = Requirements.of(name, unit.file());
-                conflicts.addAll(requirements.conflicts());
-                demands.put(unit.name(), new Demand(unit, requirements, new ArrayList<>()));
+                Requirements requirements = unit.requirements();
+                List<Integer> own = requirements.conflicts().stream()
+                        .map(glob -> conflicts.computeIfAbsent(glob, _ -> conflicts.size()))
+                        .toList();
+                demands.put(unit.name(), new Demand(unit, requirements, own, new BitSet()));
             }
         }
-        for (Glob conflict : conflicts) {
+        conflicts.forEach((conflict, number) -> {
             String prefix = conflict.literalPrefix();
             for (Demand demand : demands.tailMap(prefix).values()) {
                 if (!demand.name().startsWith(prefix)) {
                     break;
                 }
                 if (conflict.matches(demand.name())) {
-                    demand.rivals.add(conflict);
+                    demand.rivals.set(number);
                 }
             }
-        }
+        });
         return demands;
     }
 }

@@ -113,6 +113,11 @@ public record Requirements(
         return true;
     }
 
+    /// Whether the other unit must leave a machine for this one to run there.
+    public boolean excludes(String unit) {
+        return replaces(unit) || conflicts.stream().anyMatch(glob -> glob.matches(unit));
+    }
+
     boolean replaces(String unit) {
         return replaces.stream().anyMatch(glob -> glob.matches(unit));
     }

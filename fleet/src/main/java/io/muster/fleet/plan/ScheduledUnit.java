@@ -1,7 +1,8 @@
 package io.muster.fleet.plan;
 
 import io.muster.fleet.unit.TargetState;
-import io.muster.fleet.unit.UnitFile;
+import io.muster.fleet.unit.UnitName;
+import io.muster.fleet.unit.UnitSummary;
 import org.jspecify.annotations.Nullable;
 
 /// A unit as the keyspace has it.
@@ -10,11 +11,15 @@ import org.jspecify.annotations.Nullable;
 /// unit
 public record ScheduledUnit(
         String name,
-        UnitFile file,
+        UnitSummary file,
         TargetState desired,
         @Nullable String machine) {
     /// The unit as it was with another file.
-    public ScheduledUnit withFile(UnitFile other) {
+    public ScheduledUnit withFile(UnitSummary other) {
         return new ScheduledUnit(name, other, desired, machine);
+    }
+
+    public Requirements requirements() {
+        return Requirements.of(new UnitName(name), file.rules());
     }
 }

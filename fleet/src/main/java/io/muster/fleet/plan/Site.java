@@ -1,5 +1,6 @@
 package io.muster.fleet.plan;
 
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -15,8 +16,8 @@ final class Site {
     private final Machine machine;
     private final SortedMap<String, Demand> units = new TreeMap<>();
     private final SortedMap<String, Demand> replacing = new TreeMap<>();
-    private final Map<Glob, Integer> declared = new HashMap<>();
-    private final Map<Glob, Integer> matched = new HashMap<>();
+    private final Map<Integer, Integer> declared = new HashMap<>();
+    private final Map<Integer, Integer> matched = new HashMap<>();
 
     Site(Machine machine) {
         this.machine = machine;
@@ -62,7 +63,7 @@ final class Site {
         if (!asked.acceptsMetadata(machine.metadata())) {
             return Obstacle.METADATA;
         }
-        if (hasAny(matched, asked.conflicts()) || hasAny(declared, demand.rivals())) {
+        if (hasAny(matched, demand.conflicts()) || isRivalDeclared(demand.rivals())) {
             return Obstacle.CONFLICT;
         }
         // a global unit with peers is refused by the API; one that got past it must not depend on where others are
@@ -85,8 +86,8 @@ final class Site {
     }
 
     private static boolean conflict(Demand one, Demand other) {
-        return one.requirements().conflicts().stream().anyMatch(other.rivals()::contains)
-                || other.requirements().conflicts().stream().anyMatch(one.rivals()::contains);
+        return one.conflicts().stream().anyMatch(other.rivals()::get)
+                || other.conflicts().stream().anyMatch(one.rivals()::get);
     }
 
     /// Whether a unit here would push this one off again.
@@ -101,16 +102,20 @@ final class Site {
     }
 
     private void count(Demand demand, int by) {
-        demand.requirements().conflicts().forEach(glob -> declared.merge(glob, by, Integer::sum));
-        demand.rivals().forEach(glob -> matched.merge(glob, by, Integer::sum));
+        demand.conflicts().forEach(glob -> declared.merge(glob, by, Integer::sum));
+        demand.rivals().stream().forEach(glob -> matched.merge(glob, by, Integer::sum));
     }
 
-    private static boolean hasAny(Map<Glob, Integer> counts, List<Glob> globs) {
-        for (Glob glob : globs) {
+    private static boolean hasAny(Map<Integer, Integer> counts, List<Integer> globs) {
+        for (Integer glob : globs) {
             if (counts.getOrDefault(glob, 0) > 0) {
                 return true;
             }
         }
         return false;
+    }
+
+    private boolean isRivalDeclared(BitSet rivals) {
+        return !rivals.isEmpty() && rivals.stream().anyMatch(glob -> declared.getOrDefault(glob, 0) > 0);
     }
 }

@@ -19,6 +19,7 @@ public final class Machines {
     private static final String METADATA = "metadata";
     // fleet 1.0.0 passes over names that it does not know here
     private static final String CLOSED = "closed";
+    private static final String LEAVING = "leaving";
 
     private final FleetKeys keys;
 
@@ -69,8 +70,22 @@ public final class Machines {
         keys.keep(keys.under(MACHINES, machine.id(), OBJECT), StoredJson.machine(machine, engineDisabled), ttl);
     }
 
+    /// The directory with a machine's announcement and metadata.
+    public Key directory(String id) {
+        return keys.under(MACHINES, id);
+    }
+
+    /// Closes a machine until it has left or the TTL expires. A machine closed by an operator stays closed.
+    public void announceLeaving(String id, Duration ttl) {
+        Key closed = keys.under(MACHINES, id, CLOSED);
+        if (!keys.extend(closed, LEAVING, ttl)) {
+            keys.create(closed, LEAVING, ttl);
+        }
+    }
+
     public void leave(String id) {
         keys.remove(keys.under(MACHINES, id, OBJECT));
+        keys.remove(keys.under(MACHINES, id, CLOSED), LEAVING);
     }
 
     /// Sets metadata that outlives the machine; empty text hides the machine's own.

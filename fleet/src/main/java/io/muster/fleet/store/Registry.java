@@ -1,16 +1,19 @@
 package io.muster.fleet.store;
 
+import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
+import io.muster.fleet.unit.UnitSummary;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The units of the cluster, and what the machines report of them. Daemons of fleet 1.0.0 may share the
 /// keyspace.
@@ -27,59 +30,79 @@ public final class Registry {
 
     private final FleetKeys keys;
     private final Machines machines;
+    private final UnitFiles files;
+
+    /// A [StoredUnit] whose file has not been read.
+    public record Job(String name, String hash, TargetState desired, TargetState current, Optional<String> machine) {}
 
     public Registry(SharedKeyspace client, Key root) {
         this.keys = new FleetKeys(client, root);
         this.machines = new Machines(client, root);
+        this.files = new UnitFiles(keys);
     }
 
-    /// All units by name. Those whose file is missing are left out.
-    public List<StoredUnit> units() {
+    public UnitFiles files() {
+        return files;
+    }
+
+    /// All units by name, without their files.
+    public List<Job> jobs() {
         List<Node> jobs = keys.children(keys.under(JOB));
         if (jobs.isEmpty()) {
             return List.of();
         }
-        Map<String, UnitFile> files = new HashMap<>();
-        for (Node node : keys.children(keys.under(UNIT))) {
-            FleetKeys.value(node)
-                    .flatMap(StoredJson::unit)
-                    .ifPresent(file -> files.put(node.key().name(), file));
-        }
-        Map<String, Node> states = keys.children(keys.under(STATES)).stream()
-                .collect(Collectors.toMap(node -> node.key().name(), node -> node));
+        Map<String, List<UnitStatus>> states = statuses().stream().collect(Collectors.groupingBy(UnitStatus::name));
         return jobs.stream()
-                .flatMap(job -> FleetKeys.value(job, OBJECT)
-                        .flatMap(StoredJson::hash)
-                        .flatMap(hash -> Optional.ofNullable(files.get(hash)))
-                        .map(file -> unit(
-                                job,
-                                file,
-                                Optional.ofNullable(states.get(job.key().name()))))
-                        .stream())
-                .sorted(Comparator.comparing(StoredUnit::name))
+                .flatMap(job -> job(job, states.getOrDefault(job.key().name(), List.of())).stream())
+                .sorted(Comparator.comparing(Job::name))
+                .toList();
+    }
+
+    /// Adds the files lazily. Units whose file is missing are left out.
+    public Stream<StoredUnit> withFiles(List<Job> jobs) {
+        files.prefetch(jobs.stream().map(Job::hash));
+        return jobs.stream().map(this::withFile).flatMap(Optional::stream);
+    }
+
+    private Optional<StoredUnit> withFile(Job job) {
+        return files.file(job.hash).map(file -> new StoredUnit(job.name, file, job.desired, job.current, job.machine));
+    }
+
+    /// All units by name, with all files in memory at once.
+    public List<StoredUnit> units() {
+        return withFiles(jobs()).toList();
+    }
+
+    /// All units by name, with summaries of their files.
+    public List<ScheduledUnit> scheduled() {
+        List<Job> jobs = jobs();
+        Map<String, UnitSummary> summaries =
+                files.summaries(jobs.stream().map(Job::hash).collect(Collectors.toSet()));
+        return jobs.stream()
+                .flatMap(job -> Stream.ofNullable(summaries.get(job.hash))
+                        .map(file -> new ScheduledUnit(job.name, file, job.desired, job.machine.orElse(null))))
                 .toList();
     }
 
     public Optional<StoredUnit> unit(String name) {
-        Optional<Node> job = keys.client().read(keys.under(JOB, name));
-        return job.flatMap(node -> FleetKeys.value(node, OBJECT))
-                .flatMap(StoredJson::hash)
-                .flatMap(hash -> keys.client().read(keys.under(UNIT, hash)))
-                .flatMap(FleetKeys::value)
-                .flatMap(StoredJson::unit)
-                .map(file -> unit(job.orElseThrow(), file, keys.client().read(keys.under(STATES, name))));
+        return keys.client()
+                .read(keys.under(JOB, name))
+                .flatMap(job -> job(job, statuses(name)))
+                .flatMap(this::withFile);
     }
 
-    private static StoredUnit unit(Node job, UnitFile file, Optional<Node> states) {
+    private static Optional<Job> job(Node job, List<UnitStatus> states) {
         Optional<String> target = FleetKeys.value(job, TARGET);
-        boolean reported = target.isPresent()
-                && states.flatMap(node -> FleetKeys.child(node, target.get())).isPresent();
+        boolean reported =
+                states.stream().anyMatch(status -> status.isLoaded() && target.equals(Optional.of(status.machine())));
         TargetState current = !reported
                 ? TargetState.INACTIVE
                 : FleetKeys.value(job, HEARTBEAT).equals(target) ? TargetState.LAUNCHED : TargetState.LOADED;
         TargetState desired =
                 FleetKeys.value(job, DESIRED).flatMap(TargetState::named).orElse(TargetState.INACTIVE);
-        return new StoredUnit(job.key().name(), file, desired, current, target);
+        return FleetKeys.value(job, OBJECT)
+                .flatMap(StoredJson::hash)
+                .map(hash -> new Job(job.key().name(), hash, desired, current, target));
     }
 
     /// Adds a unit, or gives one another file. Its old placement does not count any more.
@@ -141,8 +164,9 @@ public final class Registry {
 
     /// What all machines report, by unit, then machine.
     public List<UnitStatus> statuses() {
-        return keys.children(keys.under(STATES)).stream()
-                .flatMap(unit -> statuses(unit).stream())
+        List<UnitStatus> all = new ArrayList<>();
+        keys.client().forEachChild(keys.under(STATES), unit -> all.addAll(statuses(unit)));
+        return all.stream()
                 .sorted(Comparator.comparing(UnitStatus::name).thenComparing(UnitStatus::machine))
                 .toList();
     }

@@ -87,7 +87,7 @@ public final class StoredJson {
     }
 
     static String status(UnitStatus status) {
-        return text(new JsonWriter()
+        JsonWriter json = new JsonWriter()
                 .open()
                 .member("loadState", status.loadState())
                 .member("activeState", status.activeState())
@@ -102,8 +102,12 @@ public final class StoredJson {
                 .raw("null")
                 .member("Version", "")
                 .close()
-                .member("unitHash", status.hash())
-                .close());
+                .member("unitHash", status.hash());
+        if (!status.problem().isEmpty()) {
+            // older readers ignore unknown members
+            json.member("problem", status.problem());
+        }
+        return text(json.close());
     }
 
     /// The state in a value of `states/…`; empty when it is unreadable.
@@ -116,7 +120,8 @@ public final class StoredJson {
                     json.text("unitHash"),
                     json.text("loadState"),
                     json.text("activeState"),
-                    json.text("subState")));
+                    json.text("subState"),
+                    json.text("problem")));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }

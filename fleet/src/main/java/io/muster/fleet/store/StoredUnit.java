@@ -3,8 +3,10 @@ package io.muster.fleet.store;
 import io.muster.fleet.plan.Requirements;
 import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.unit.TargetState;
+import io.muster.fleet.unit.UnitBehavior;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
+import io.muster.fleet.unit.UnitSummary;
 import java.util.Optional;
 
 /// A unit of the cluster.
@@ -25,6 +27,10 @@ public record StoredUnit(
 
     /// What the planners need of it.
     public ScheduledUnit scheduled() {
-        return new ScheduledUnit(name, file, desired, machine.orElse(null));
+        return new ScheduledUnit(name, UnitSummary.of(file), desired, machine.orElse(null));
+    }
+
+    public UnitBehavior behavior() {
+        return new UnitBehavior(new UnitName(name), file);
     }
 }

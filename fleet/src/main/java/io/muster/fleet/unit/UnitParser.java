@@ -3,10 +3,14 @@ package io.muster.fleet.unit;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The reader of a unit file's lines.
 final class UnitParser {
+    // fleet 1.0.0 allows one space after the backslash
+    private static final Pattern CONTINUED_COMMENT = Pattern.compile("\\\\ ?\r?$");
+
     private final List<UnitOption> options = new ArrayList<>();
     private final String[] lines;
     private int next;
@@ -18,13 +22,15 @@ final class UnitParser {
 
     List<UnitOption> options() {
         while (next < lines.length) {
-            String line = line().strip();
-            if (line.isEmpty() || line.startsWith("#") || line.startsWith(";")) {
-                continue;
-            }
-            if (line.startsWith("[")) {
+            String raw = line();
+            String line = raw.strip();
+            if (line.startsWith("#") || line.startsWith(";")) {
+                while (CONTINUED_COMMENT.matcher(raw).find() && next < lines.length) {
+                    raw = line();
+                }
+            } else if (line.startsWith("[")) {
                 section = section(line);
-            } else if (section != null) {
+            } else if (section != null && !line.isEmpty()) {
                 options.add(option(section, line));
             }
         }
@@ -54,11 +60,12 @@ final class UnitParser {
     private UnitOption option(String in, String line) {
         int equals = line.indexOf('=');
         if (equals < 0) {
-            throw new IllegalArgumentException("found no '=' in line: " + line);
+            throw new IllegalArgumentException(
+                    "unexpected newline encountered while parsing option name: no '=' in line: " + line);
         }
         StringBuilder value = new StringBuilder(line.substring(equals + 1).strip());
         // a backslash at the end of a line continues the value, and both stay in it
-        while (value.toString().endsWith("\\") && next < lines.length) {
+        while (!value.isEmpty() && value.charAt(value.length() - 1) == '\\' && next < lines.length) {
             value.append('\n').append(line().stripTrailing());
         }
         return new UnitOption(in, line.substring(0, equals).strip(), value.toString());

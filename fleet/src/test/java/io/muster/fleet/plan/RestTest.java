@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
-import io.muster.fleet.unit.UnitName;
 import io.muster.fleet.unit.UnitOption;
+import io.muster.fleet.unit.UnitSummary;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +36,7 @@ class RestTest {
         for (int i = 0; i < 12; i++) {
             String name = "u" + i;
             String machine = random.nextInt(3) == 0 ? null : "m" + random.nextInt(6);
-            units.put(name, new ScheduledUnit(name, file(random), TargetState.LAUNCHED, machine));
+            units.put(name, new ScheduledUnit(name, UnitSummary.of(file(random)), TargetState.LAUNCHED, machine));
         }
         List<EngineTask> tasks = List.of();
         for (int round = 0; round < ROUNDS; round++) {
@@ -65,8 +65,7 @@ class RestTest {
                 .flatMap(task -> task instanceof AgentTask.Load load ? Stream.of(load.unit()) : Stream.of())
                 .toList();
         for (ScheduledUnit unit : units.values()) {
-            List<Glob> conflicts =
-                    Requirements.of(new UnitName(unit.name()), unit.file()).conflicts();
+            List<Glob> conflicts = unit.requirements().conflicts();
             List<String> beside = here.stream()
                     .filter(other -> here.contains(unit.name()) && !other.equals(unit.name()))
                     .filter(other -> conflicts.stream().anyMatch(glob -> glob.matches(other)))

@@ -4,6 +4,7 @@ import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
 import io.muster.fleet.unit.UnitOption;
+import io.muster.fleet.unit.UnitSummary;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -72,9 +73,9 @@ final class Story {
                 .map(option -> new UnitOption("X-Fleet", option[0], option[1]))
                 .toList());
         if (old != null && parts.length == 1) {
-            file = old.file();
+            file = old.file().rules();
         }
-        units.put(name, new ScheduledUnit(name, file, desired, old == null ? null : old.machine()));
+        units.put(name, new ScheduledUnit(name, UnitSummary.of(file), desired, old == null ? null : old.machine()));
         return Requirements.of(new UnitName(name), file).refusal().stream()
                 .map(reason -> "refused: " + reason)
                 .toList();
@@ -126,8 +127,8 @@ final class Story {
                 local.remove(unit);
                 yield "unload " + unit + ": " + reason;
             }
-            case AgentTask.Load(String unit, UnitFile file) -> {
-                local.put(unit, new LocalUnit(unit, file.hash(), TargetState.LOADED));
+            case AgentTask.Load(String unit, String hash) -> {
+                local.put(unit, new LocalUnit(unit, hash, TargetState.LOADED));
                 yield "load " + unit;
             }
             case AgentTask.Reload() -> "reload";

@@ -44,8 +44,21 @@ class UnitFileTest {
     void whatIsNoUnitFileIsRefusedWithItsLine() {
         assertRefused("[Service\n", "unable to find end of section: [Service");
         assertRefused("[Service] x\n", "found garbage after section name Service: x");
-        assertRefused("[Service]\nExecStart\n", "found no '=' in line: ExecStart");
+        assertRefused(
+                "[Service]\nExecStart\n",
+                "unexpected newline encountered while parsing option name: no '=' in line: ExecStart");
         assertRefused("[Service]\nA=" + "x".repeat(2048) + "\n", "line too long (max 2048 bytes)");
+    }
+
+    @Test
+    void trailingBackslashContinuesComment() {
+        for (String comment :
+                List.of("#A=1 \\\n --all\n", " ; A \\ \n B=2 \\\n[C]\n", "#A \\\r\n B=2\r\n", "#A \\\n\n")) {
+            assertEquals(
+                    "[Service]\nUser=root\n",
+                    UnitFile.parse(comment + "[Service]\n" + comment + "User=root\n#\\")
+                            .text());
+        }
     }
 
     private static void assertRefused(String text, String reason) {

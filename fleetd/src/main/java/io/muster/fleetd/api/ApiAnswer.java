@@ -1,13 +1,24 @@
 package io.muster.fleetd.api;
 
 import io.muster.keyspace.wire.JsonWriter;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /// An answer of the API.
 ///
 /// @param type the content type; empty for none
-record ApiAnswer(int status, String type, String body) {
+record ApiAnswer(int status, String type, Body body) {
     static final String JSON = "application/json";
+
+    /// Content that is produced while it is sent.
+    interface Body {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    ApiAnswer(int status, String type, String text) {
+        this(status, type, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+    }
 
     static ApiAnswer json(JsonWriter json) {
         return new ApiAnswer(200, JSON, new String(json.toByteArray(), StandardCharsets.UTF_8));

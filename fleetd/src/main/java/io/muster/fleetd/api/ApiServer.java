@@ -1,7 +1,12 @@
 package io.muster.fleetd.api;
 
+import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.keyspace.server.tls.UnusableTls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
@@ -14,6 +19,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -40,12 +47,16 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 public final class ApiServer implements AutoCloseable {
     private static final Pattern VERSIONED = Pattern.compile("/(?:fleet/v1|v1-alpha)(?<rest>/.*)?");
     private static final int BODY_MAX = 4 << 20;
+    private static final int SMALL_BODY = 16 << 10;
     private static final int THREADS_MAX = 16;
     private static final int THREADS_MIN = 2;
+    private static final ApiAnswer TOO_LARGE = ApiAnswer.error(413, "a body may have " + BODY_MAX + " bytes at most");
 
     private final Server server;
     private final HttpConnectionFactory http;
     private final Entrance entrance;
+    // parsing multiplies the size of a body, so large ones take turns
+    private final Semaphore largeBody = new Semaphore(1, true);
     private volatile FleetApi api;
     private volatile Access access;
 
@@ -190,16 +201,14 @@ public final class ApiServer implements AutoCloseable {
                     .toList();
             Map<String, List<String>> query = Request.extractQueryParameters(request).stream()
                     .collect(Collectors.toMap(Fields.Field::getName, Fields.Field::getValues));
-            Optional<byte[]> body = body(request);
-            if (body.isEmpty()) {
-                return ApiAnswer.error(413, "a body may have " + BODY_MAX + " bytes at most");
-            }
-            return api.answer(new ApiRequest(
-                    request.getMethod(),
-                    parts,
-                    query,
-                    request.getHeaders().getValuesList(HttpHeader.CONTENT_TYPE),
-                    new String(body.get(), StandardCharsets.UTF_8)));
+            return withBody(
+                    request,
+                    body -> api.answer(new ApiRequest(
+                            request.getMethod(),
+                            parts,
+                            query,
+                            request.getHeaders().getValuesList(HttpHeader.CONTENT_TYPE),
+                            new String(body, StandardCharsets.UTF_8))));
         } catch (IllegalArgumentException e) {
             return ApiAnswer.error(400, String.valueOf(e.getMessage()));
         } catch (IOException e) {
@@ -207,13 +216,22 @@ public final class ApiServer implements AutoCloseable {
         }
     }
 
-    // Empty when it is too long.
-    private static Optional<byte[]> body(Request request) throws IOException {
+    private ApiAnswer withBody(Request request, Function<byte[], ApiAnswer> handler) throws IOException {
         if (request.getLength() > BODY_MAX) {
-            return Optional.empty();
+            return TOO_LARGE;
         }
-        byte[] body = Content.Source.asInputStream(request).readNBytes(BODY_MAX + 1);
-        return body.length > BODY_MAX ? Optional.empty() : Optional.of(body);
+        InputStream in = Content.Source.asInputStream(request);
+        byte[] start = in.readNBytes(SMALL_BODY);
+        if (start.length < SMALL_BODY) {
+            return handler.apply(start);
+        }
+        largeBody.acquireUninterruptibly();
+        try {
+            byte[] body = new SequenceInputStream(new ByteArrayInputStream(start), in).readNBytes(BODY_MAX + 1);
+            return body.length > BODY_MAX ? TOO_LARGE : handler.apply(body);
+        } finally {
+            largeBody.release();
+        }
     }
 
     private static void respond(Response response, Callback callback, ApiAnswer answer) {
@@ -222,6 +240,14 @@ public final class ApiServer implements AutoCloseable {
         if (!answer.type().isEmpty()) {
             response.getHeaders().put(HttpHeader.CONTENT_TYPE, answer.type());
         }
-        Content.Sink.write(response, true, answer.body(), callback);
+        try {
+            OutputStream out = new ResponseStream(response);
+            answer.body().writeTo(out);
+            // not closed after a failure, or a truncated response would look complete
+            out.close();
+            callback.succeeded();
+        } catch (IOException | KeyspaceUnavailable e) {
+            callback.failed(e);
+        }
     }
 }

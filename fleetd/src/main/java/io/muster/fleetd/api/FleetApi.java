@@ -1,5 +1,6 @@
 package io.muster.fleetd.api;
 
+import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
@@ -27,17 +28,19 @@ public final class FleetApi {
     private final BooleanSupplier connected;
     private final int pageSize;
 
+    /// @param stored all units, for checking the cluster's limits
     /// @param answers what a machine, by its id, answers to a question about a unit there
     /// @param metrics the text that Prometheus reads
     /// @param connected whether the daemon has its keyspace
     public FleetApi(
             Registry registry,
+            Supplier<List<ScheduledUnit>> stored,
             Machines machines,
             BiFunction<String, Question, Answer> answers,
             Supplier<String> metrics,
             BooleanSupplier connected,
             int pageSize) {
-        this.units = new UnitsResource(registry);
+        this.units = new UnitsResource(registry, stored);
         this.states = new StateResource(registry);
         this.machines = new MachinesResource(machines);
         this.moves = new MovesResource(registry, machines);

@@ -31,7 +31,7 @@ final class MachinesResource {
     ApiAnswer patch(String body) {
         List<Change> changes;
         try {
-            if (!(JsonValue.parse(body) instanceof JsonValue.Items(var items))) {
+            if (!(JsonValue.parseRequest(body) instanceof JsonValue.Items(var items))) {
                 throw new IllegalArgumentException("a patch is a JSON list");
             }
             changes = items.stream().map(MachinesResource::change).toList();

@@ -18,7 +18,7 @@ final class MovesResource {
     ApiAnswer move(String body) {
         JsonValue move;
         try {
-            move = JsonValue.parse(body);
+            move = JsonValue.parseRequest(body);
         } catch (IllegalArgumentException e) {
             return ApiAnswer.error(400, "unable to decode body: " + e.getMessage());
         }

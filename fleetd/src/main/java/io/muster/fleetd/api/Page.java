@@ -4,8 +4,10 @@ import io.muster.keyspace.wire.JsonWriter;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /// One page of a collection. Its token is the page's size and number, as two 16-bit numbers in URL-safe base64.
 ///
@@ -41,18 +43,36 @@ record Page(int size, int number) {
         return page;
     }
 
+    <T> List<T> select(List<T> all) {
+        return all.stream().skip((long) size * (number - 1)).limit(size).toList();
+    }
+
     /// The items of this page. An empty page has no members at all.
     <T> ApiAnswer answer(String name, List<T> items, BiConsumer<JsonWriter, T> write) {
-        int from = Math.min(items.size(), size * (number - 1));
-        int to = Math.min(items.size(), from + size);
-        JsonWriter json = new JsonWriter().open();
-        if (to < items.size() && number < NUMBER_MAX) {
-            json.member(PARAMETER, new Page(size, number + 1).token());
-        }
-        if (from < to) {
-            json.member(name, items.subList(from, to), write);
-        }
-        return ApiAnswer.json(json.close());
+        return stream(name, items.size(), select(items).stream().map(item -> out -> {
+            JsonWriter json = new JsonWriter();
+            write.accept(json, item);
+            out.write(json.toByteArray());
+        }));
+    }
+
+    /// Writes the selected items one at a time.
+    ///
+    /// @param total the number of items on all pages
+    ApiAnswer stream(String name, int total, Stream<ApiAnswer.Body> selected) {
+        return new ApiAnswer(200, ApiAnswer.JSON, out -> {
+            JsonWriter head = new JsonWriter().open();
+            if ((long) size * number < total && number < NUMBER_MAX) {
+                head.member(PARAMETER, new Page(size, number + 1).token());
+            }
+            Iterator<ApiAnswer.Body> items = selected.iterator();
+            out.write((items.hasNext() ? head.member(name).raw("[") : head).toByteArray());
+            while (items.hasNext()) {
+                items.next().writeTo(out);
+                out.write(items.hasNext() ? ',' : ']');
+            }
+            out.write('}');
+        });
     }
 
     private String token() {

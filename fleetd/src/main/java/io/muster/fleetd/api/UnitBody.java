@@ -14,12 +14,13 @@ import java.util.List;
 record UnitBody(String name, String desired, UnitFile file) {
     private static final JsonValue NO_OPTIONS = new JsonValue.Items(List.of());
     private static final JsonValue NO_TEXT = new JsonValue.Text("");
+    private static final int LINES_MAX = 100_000;
 
     /// Reads a body.
     ///
     /// @throws IllegalArgumentException with the reason
     static UnitBody parse(String text) {
-        JsonValue json = JsonValue.parse(text);
+        JsonValue json = JsonValue.parseRequest(text);
         if (!(json instanceof JsonValue.Members)) {
             throw new IllegalArgumentException("a unit is a JSON object");
         }
@@ -34,9 +35,13 @@ record UnitBody(String name, String desired, UnitFile file) {
             }
             options.add(new UnitOption(text(option, "section"), text(option, "name"), text(option, "value")));
         }
+        String file = new UnitFile(options).text();
+        // line breaks in a value become further options
+        if (file.lines().count() > LINES_MAX) {
+            throw new IllegalArgumentException("a unit may have " + LINES_MAX + " lines at most");
+        }
         // Machines read the text, so the options are what the text says.
-        return new UnitBody(
-                text(json, "name"), text(json, "desiredState"), UnitFile.parse(new UnitFile(options).text()));
+        return new UnitBody(text(json, "name"), text(json, "desiredState"), UnitFile.parse(file));
     }
 
     private static String text(JsonValue json, String name) {

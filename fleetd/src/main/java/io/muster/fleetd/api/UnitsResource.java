@@ -1,15 +1,16 @@
 package io.muster.fleetd.api;
 
 import io.muster.fleet.api.ApiJson;
-import io.muster.fleet.plan.Requirements;
+import io.muster.fleet.plan.Admission;
+import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
-import io.muster.keyspace.wire.JsonWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// The units: read, made, changed and destroyed.
 final class UnitsResource {
@@ -17,23 +18,27 @@ final class UnitsResource {
 
     private final Registry registry;
 
-    UnitsResource(Registry registry) {
+    private final Supplier<List<ScheduledUnit>> stored;
+
+    UnitsResource(Registry registry, Supplier<List<ScheduledUnit>> stored) {
         this.registry = registry;
+        this.stored = stored;
     }
 
-    ApiAnswer list(Page page) {
-        return page.answer("units", registry.units(), (json, unit) -> ApiJson.write(json, unit, true));
+    /// Synchronized, so that only one request at a time holds the whole list.
+    synchronized ApiAnswer list(Page page) {
+        List<Registry.Job> jobs = registry.jobs();
+        return page.stream(
+                "units",
+                jobs.size(),
+                registry.withFiles(page.select(jobs)).map(unit -> out -> ApiJson.write(out, unit, true)));
     }
 
     ApiAnswer one(ApiRequest request, String name) {
         return switch (request.method()) {
             case "GET" ->
                 registry.unit(name)
-                        .map(unit -> {
-                            JsonWriter json = new JsonWriter();
-                            ApiJson.write(json, unit, false);
-                            return ApiAnswer.json(json);
-                        })
+                        .map(unit -> new ApiAnswer(200, ApiAnswer.JSON, out -> ApiJson.write(out, unit, false)))
                         .orElse(UNKNOWN);
             case "PUT" -> put(request, name);
             case "DELETE" -> registry.destroy(name) ? ApiAnswer.done(204) : UNKNOWN;
@@ -84,9 +89,7 @@ final class UnitsResource {
             return ApiAnswer.error(409, "must provide DesiredState to update existing unit");
         }
         if (changed) {
-            Requirements.of(name, file).refusal().ifPresent(reason -> {
-                throw new IllegalArgumentException(reason);
-            });
+            Admission.check(name, file, stored.get());
         }
         TargetState state = desired.orElse(TargetState.INACTIVE);
         if (name.isTemplate() && state != TargetState.INACTIVE) {

@@ -4,28 +4,21 @@ import io.muster.fleet.plan.AgentPlanner;
 import io.muster.fleet.plan.AgentTask;
 import io.muster.fleet.plan.LocalUnit;
 import io.muster.fleet.plan.Machine;
-import io.muster.fleet.plan.Requirements;
 import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.Machines;
-import io.muster.fleet.store.Registry;
-import io.muster.fleet.store.StoredUnit;
-import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
-import io.muster.fleet.unit.UnitFile;
-import io.muster.fleet.unit.UnitName;
+import io.muster.fleet.unit.UnitSummary;
 import io.muster.fleetd.store.KnownUnits;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,137 +26,126 @@ import org.slf4j.LoggerFactory;
 /// nothing.
 final class Agent {
     private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
-    private static final UnitFile NOTHING = new UnitFile(List.of());
-    private static final Duration STOP = Duration.ofSeconds(2);
-    private static final Duration LAST_STOP = Duration.ofSeconds(10);
+    private static final Duration STOP = Duration.ofMillis(500);
     private static final Duration LOOK = Duration.ofMillis(50);
 
     private final String id;
-    private final Registry registry;
     private final KnownUnits known;
     private final Machines machines;
     private final LocalUnits local;
     private final Systemd systemd;
-    private final Map<String, String> faults = new HashMap<>();
-    private boolean settled;
+    private final Reporter reporter;
+    private final Handover handover;
+    private final Rollouts rollouts;
+    private final Steps steps = new Steps();
+    private final UnitLog waiting = new UnitLog((unit, reason) -> LOG.info("{}: waiting: {}", unit, reason));
+    private final Map<String, Reporter.Problem> problems = new HashMap<>();
 
-    Agent(String id, Registry registry, KnownUnits known, Machines machines, LocalUnits local, Systemd systemd) {
+    /// What a round has left to do.
+    enum Progress {
+        SETTLED,
+        /// A unit is stopping or starting, here or elsewhere.
+        WAITING,
+        /// Something has failed, and may stay so for long.
+        BLOCKED
+    }
+
+    Agent(
+            String id,
+            KnownUnits known,
+            Machines machines,
+            LocalUnits local,
+            Systemd systemd,
+            Reporter reporter,
+            Handover handover,
+            Rollouts rollouts) {
         this.id = id;
-        this.registry = registry;
         this.known = known;
         this.machines = machines;
         this.local = local;
         this.systemd = systemd;
+        this.reporter = reporter;
+        this.handover = handover;
+        this.rollouts = rollouts;
     }
 
-    /// Whether the last round left nothing to do.
-    boolean isSettled() {
-        return settled;
+    void report() throws IOException {
+        reporter.report(problems);
     }
 
-    /// Returns the started units of which the cluster does not know that. One that was destroyed and made
-    /// again in a moment runs on here, but has lost its heartbeat.
-    List<String> reconcile() throws IOException {
-        settled = false;
+    Progress reconcile() throws IOException {
         Optional<Machine> here = machines.find(id);
         if (here.isEmpty()) {
             LOG.info("units wait until this machine is announced");
-            return List.of();
+            return Progress.BLOCKED;
         }
-        List<StoredUnit> units = known.of(id);
+        List<ScheduledUnit> units = known.of(id);
         local.read();
         Set<String> started = local.started();
-        Map<String, UnitFile> files = local.files();
+        // a unit that was destroyed and created again at once keeps running, but has lost its heartbeat
+        started.stream().filter(unit -> known.lacksHeartbeat(unit, id)).forEach(reporter::repeat);
+        Map<String, UnitSummary> files = local.files();
         List<LocalUnit> present = files.entrySet().stream()
                 .map(file -> new LocalUnit(
                         file.getKey(),
                         file.getValue().hash(),
                         started.contains(file.getKey()) ? TargetState.LAUNCHED : TargetState.LOADED))
                 .toList();
-        List<ScheduledUnit> scheduled =
-                units.stream().map(StoredUnit::scheduled).toList();
-        Set<String> later = later(scheduled, files);
-        List<ScheduledUnit> due = scheduled.stream()
-                .map(unit -> later.contains(unit.name())
+        Map<String, String> later = rollouts.delayed(units);
+        List<ScheduledUnit> due = units.stream()
+                .map(unit -> later.containsKey(unit.name())
                         ? unit.withFile(files.getOrDefault(unit.name(), unit.file()))
                         : unit)
                 .toList();
-        settled = perform(AgentPlanner.plan(here.get(), due, present)) && later.isEmpty();
-        return units.stream()
-                .filter(unit -> unit.machine().isPresent()
-                        && unit.current() != TargetState.LAUNCHED
-                        && started.contains(unit.name()))
-                .map(StoredUnit::name)
-                .toList();
-    }
-
-    /// The global units that keep their old file for now. A changed one is replaced on one machine after
-    /// the other, by their ids, so that it is never down everywhere; one that does not come up stops there.
-    private Set<String> later(List<ScheduledUnit> scheduled, Map<String, UnitFile> files) {
-        Map<String, String> old = new HashMap<>();
-        for (ScheduledUnit unit : scheduled) {
-            UnitFile file = files.get(unit.name());
-            if (file != null && !file.equals(unit.file()) && isGlobal(unit.name(), unit.file())) {
-                old.put(unit.name(), file.hash());
+        Map<String, String> delayed = perform(AgentPlanner.plan(here.get(), due, present), due);
+        boolean waits = !delayed.isEmpty() || rollouts.inProgress();
+        delayed.putAll(later);
+        waiting.update(delayed);
+        Map<String, String> failures = steps.finish();
+        problems.clear();
+        for (ScheduledUnit unit : due) {
+            String failure = failures.get(unit.name());
+            if (failure != null) {
+                problems.put(unit.name(), new Reporter.Problem(unit.file().hash(), failure));
             }
         }
-        return old.isEmpty()
-                ? Set.of()
-                : registry.statuses().stream()
-                        .filter(status -> status.machine().compareTo(id) < 0
-                                && (status.hash().equals(old.get(status.name()))
-                                        || (old.containsKey(status.name())
-                                                && status.activeState().endsWith("ing"))))
-                        .map(UnitStatus::name)
-                        .collect(Collectors.toSet());
-    }
-
-    private static boolean isGlobal(String unit, UnitFile file) {
-        return Requirements.of(new UnitName(unit), file).global();
-    }
-
-    /// Stops what other machines will soon have. What has ended by itself still counts as started.
-    void fence() throws IOException {
-        // a daemon that starts without the keyspace has not looked yet
-        local.read();
-        Map<String, UnitFile> files = local.files();
-        Set<String> running = up(local.started());
-        running.removeIf(unit -> isGlobal(unit, files.getOrDefault(unit, NOTHING)));
-        if (!running.isEmpty()) {
-            LOG.warn("without the keyspace, other machines will soon have the units of this one: they stop here");
-            stop(running, STOP);
+        if (waits) {
+            return Progress.WAITING;
         }
+        return failures.isEmpty() && later.isEmpty() ? Progress.SETTLED : Progress.BLOCKED;
     }
 
-    /// Stops and removes all units, as the machine leaves the cluster.
-    void leave() throws IOException {
-        local.read();
-        Set<String> units = local.files().keySet();
-        Set<String> up = stop(units, LAST_STOP);
-        for (String unit : units) {
-            if (!up.contains(unit)) {
-                attempt(unit, "remove", () -> local.remove(unit));
-            }
-        }
-        local.reload();
-    }
-
-    /// Returns whether all is done.
-    private boolean perform(List<AgentTask> tasks) throws IOException {
-        List<String> leaving = tasks.stream()
+    /// Returns the units that wait for a stop, with the reasons.
+    private Map<String, String> perform(List<AgentTask> tasks, List<ScheduledUnit> units) throws IOException {
+        Set<String> stopping = stop(tasks.stream()
                 .filter(AgentTask.Unload.class::isInstance)
                 .map(Agent::unit)
-                .toList();
-        Set<String> open = stop(leaving, STOP);
+                .toList());
+        Set<String> skipped = new HashSet<>(stopping);
+        Set<String> starting = new TreeSet<>();
         for (AgentTask task : tasks) {
             String unit = unit(task);
-            // the other units do not suffer, and the next round tries again
-            if (!open.contains(unit) && !perform(unit, task)) {
-                open.add(unit);
+            if (!skipped.contains(unit) && !perform(unit, task, starting)) {
+                skipped.add(unit);
             }
         }
-        faults.keySet().retainAll(open);
-        return open.isEmpty();
+        Map<String, String> delayed = new HashMap<>();
+        stopping.forEach(unit -> delayed.put(unit, "it is still stopping"));
+        for (ScheduledUnit unit : units) {
+            if (starting.contains(unit.name())) {
+                stopping.stream()
+                        .filter(unit.requirements()::excludes)
+                        .findFirst()
+                        .ifPresent(other -> delayed.put(unit.name(), other + " is still stopping"));
+            }
+        }
+        starting.removeAll(delayed.keySet());
+        delayed.putAll(handover.delayed(starting));
+        starting.removeAll(delayed.keySet());
+        Set<String> sidekicks = new HashSet<>(local.started());
+        sidekicks.removeAll(skipped);
+        start(starting, sidekicks);
+        return delayed;
     }
 
     private static String unit(AgentTask task) {
@@ -176,56 +158,67 @@ final class Agent {
         };
     }
 
-    private boolean perform(String unit, AgentTask task) {
+    /// Performs a task, except that starts are only collected.
+    private boolean perform(String unit, AgentTask task, Set<String> starting) throws IOException {
         return switch (task) {
-            case AgentTask.Unload unload -> attempt(unit, "remove, as " + unload.reason(), () -> local.remove(unit));
-            case AgentTask.Load load -> attempt(unit, "load", () -> local.load(unit, load.file()));
-            case AgentTask.Reload _ -> attempt(unit, "reload", local::reload);
-            case AgentTask.Stop _ -> attempt(unit, "stop", () -> local.stop(unit));
-            case AgentTask.Start _ -> attempt(unit, "start", () -> local.start(unit));
+            case AgentTask.Unload unload ->
+                steps.attempt(unit, "remove, as " + unload.reason(), () -> local.remove(unit));
+            case AgentTask.Load load ->
+                steps.attempt(
+                        unit,
+                        "load",
+                        () -> local.load(
+                                unit,
+                                known.file(unit, load.hash())
+                                        .orElseThrow(
+                                                () -> new IOException("its file has just been replaced or removed"))));
+            case AgentTask.Reload _ -> steps.attempt(unit, "reload", local::reload);
+            case AgentTask.Stop _ -> steps.attempt(unit, "stop", () -> local.stop(unit));
+            case AgentTask.Start _ -> starting.add(unit);
         };
     }
 
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    /// Tells a fault once, not in each round.
-    private boolean attempt(String unit, String what, Step step) {
-        try {
-            step.run();
-            LOG.info("{}: {}", unit, what);
-            return true;
-        } catch (IOException e) {
-            String fault = what + ": " + Reason.of(e);
-            if (!Thread.currentThread().isInterrupted() && !fault.equals(faults.put(unit, fault))) {
-                LOG.error("{}: cannot {}", unit, fault);
+    /// Starts units, and then those of the launched units that systemd had stopped together with them.
+    private void start(Set<String> units, Set<String> launched) throws IOException {
+        Set<String> started = new HashSet<>();
+        for (String unit : units) {
+            if (steps.attempt(unit, "start", () -> local.start(unit))) {
+                reporter.started(unit);
+                started.add(unit);
             }
-            return false;
         }
+        if (started.isEmpty()) {
+            return;
+        }
+        Set<String> bound = new TreeSet<>();
+        for (String unit : launched) {
+            if (local.behavior(unit).boundTo().anyMatch(started::contains)) {
+                bound.add(unit);
+            }
+        }
+        launched.removeAll(bound);
+        start(bound, launched);
     }
 
-    /// Stops units side by side. Returns those that are still up after the given time: they need their
+    /// Stops units side by side. Returns those that are still up after a moment: they need their
     /// files, which hold the commands that clean up behind them.
-    private Set<String> stop(Collection<String> units, Duration limit) throws IOException {
-        if (units.isEmpty()) {
-            return new HashSet<>();
+    private Set<String> stop(List<String> units) throws IOException {
+        Map<String, Systemd.Activity> before = systemd.up(units);
+        Set<String> started = local.started();
+        Deadline end = Deadline.in(Duration.ZERO);
+        for (String unit : units) {
+            Systemd.Activity activity = before.get(unit);
+            // also those that are down, as a start may be about to come
+            if (activity == null || !activity.isStopping() || started.contains(unit)) {
+                steps.attempt(unit, "stop", () -> local.stop(unit));
+                end = Deadline.in(STOP);
+            }
         }
-        // also those that are down, as a start may be about to come
-        units.forEach(unit -> attempt(unit, "stop", () -> local.stop(unit)));
-        Deadline end = Deadline.in(limit);
-        Set<String> up = up(units);
+        Set<String> up = systemd.up(units).keySet();
         while (!up.isEmpty() && !end.isPast() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(LOOK.toNanos());
-            up = up(up);
+            up = systemd.up(up).keySet();
         }
         return up;
-    }
-
-    private Set<String> up(Collection<String> units) throws IOException {
-        return systemd.activities(units).entrySet().stream()
-                .filter(unit -> unit.getValue().isUp())
-                .map(Map.Entry::getKey)
-                .collect(Collectors.toCollection(HashSet::new));
     }
 }

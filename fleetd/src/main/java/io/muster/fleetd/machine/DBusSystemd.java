@@ -3,14 +3,19 @@ package io.muster.fleetd.machine;
 import io.muster.fleetd.store.Answer;
 import io.muster.fleetd.store.Question;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.freedesktop.dbus.exceptions.DBusException;
 import org.freedesktop.dbus.messages.Error;
 import org.freedesktop.dbus.messages.Message;
+import org.freedesktop.dbus.types.Variant;
 import org.jspecify.annotations.Nullable;
 
 /// The systemd behind a message bus. A bus that went away is connected to again by the next call.
@@ -18,6 +23,10 @@ public final class DBusSystemd implements Systemd {
     private static final String SYSTEMD = "org.freedesktop.systemd1";
     private static final String MANAGER = SYSTEMD + ".Manager";
     private static final String REPLACE = "replace";
+    private static final String PATH = "/org/freedesktop/systemd1";
+    private static final int SIGKILL = 9;
+    // the default of D-Bus clients
+    static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     private static final class UnknownUnit extends IOException {
         UnknownUnit(String cause) {
@@ -26,16 +35,21 @@ public final class DBusSystemd implements Systemd {
     }
 
     private final String socket;
+    private final Duration timeout;
     private final Printer printer;
     private @Nullable MessageBus bus;
 
     /// @param user whether to use the systemd of the user, not that of the machine
     public DBusSystemd(boolean user) {
-        this(user ? userBus(System.getenv()) : "/run/dbus/system_bus_socket", user ? List.of("--user") : List.of());
+        this(
+                user ? userBus(System.getenv()) : "/run/dbus/system_bus_socket",
+                user ? List.of("--user") : List.of(),
+                TIMEOUT);
     }
 
     /// @param scope the option by which systemd's own programs speak of the same units
-    DBusSystemd(String socket, List<String> scope) {
+    DBusSystemd(String socket, List<String> scope, Duration timeout) {
+        this.timeout = timeout;
         this.socket = socket;
         this.printer = new Printer(scope);
     }
@@ -78,6 +92,22 @@ public final class DBusSystemd implements Systemd {
     }
 
     @Override
+    public void kill(String unit) throws IOException {
+        undo("KillUnit", "ssi", unit, "all", SIGKILL);
+    }
+
+    @Override
+    public long restarts(String service) throws IOException {
+        String path =
+                PATH + "/unit/" + HexFormat.of().withPrefix("_").formatHex(service.getBytes(StandardCharsets.UTF_8));
+        Object value =
+                askAt(path, "org.freedesktop.DBus.Properties", "Get", "ss", SYSTEMD + ".Service", "NRestarts")[0];
+        return value instanceof Variant<?> variant && variant.getValue() instanceof Number count
+                ? count.longValue()
+                : 0;
+    }
+
+    @Override
     public void resetFailed(String unit) throws IOException {
         undo("ResetFailedUnit", "s", unit);
     }
@@ -88,9 +118,9 @@ public final class DBusSystemd implements Systemd {
         for (Object unit : (List<?>) ask("ListUnitsByNames", "as", List.copyOf(units))[0]) {
             Object[] fields = (Object[]) unit;
             if (!fields[2].equals("not-found")) {
-                activities.put(
-                        fields[0].toString(),
-                        new Activity(fields[2].toString(), fields[3].toString(), fields[4].toString()));
+                var activity = new Activity(fields[2].toString(), fields[3].toString(), fields[4].toString());
+                boolean queued = !activity.isUp() && fields[8].toString().endsWith("start");
+                activities.put(fields[0].toString(), queued ? Activity.QUEUED : activity);
             }
         }
         return activities;
@@ -110,9 +140,14 @@ public final class DBusSystemd implements Systemd {
         }
     }
 
-    private synchronized Object[] ask(String method, String signature, Object... arguments) throws IOException {
+    private Object[] ask(String method, String signature, Object... arguments) throws IOException {
+        return askAt(PATH, MANAGER, method, signature, arguments);
+    }
+
+    private synchronized Object[] askAt(String path, String type, String method, String signature, Object... arguments)
+            throws IOException {
         try {
-            Message reply = reply(method, signature, arguments);
+            Message reply = reply(path, type, method, signature, arguments);
             if (reply instanceof Error) {
                 String cause = reply.getParameters()[0].toString();
                 throw reply.getName().equals(SYSTEMD + ".NoSuchUnit") ? new UnknownUnit(cause) : new IOException(cause);
@@ -123,18 +158,22 @@ public final class DBusSystemd implements Systemd {
         }
     }
 
-    private Message reply(String method, String signature, Object... arguments) throws IOException, DBusException {
+    private Message reply(String path, String type, String method, String signature, Object... arguments)
+            throws IOException, DBusException {
         MessageBus known = bus;
         if (known != null) {
             try {
-                return known.call(SYSTEMD, MANAGER, method, signature, arguments);
+                return known.callAt(SYSTEMD, path, type, method, signature, List.of(arguments));
             } catch (IOException e) {
                 bus = null;
                 known.close();
+                if (e instanceof InterruptedIOException) {
+                    throw e;
+                }
             }
         }
-        MessageBus fresh = MessageBus.connect(socket);
+        MessageBus fresh = MessageBus.connect(socket, timeout);
         bus = fresh;
-        return fresh.call(SYSTEMD, MANAGER, method, signature, arguments);
+        return fresh.callAt(SYSTEMD, path, type, method, signature, List.of(arguments));
     }
 }

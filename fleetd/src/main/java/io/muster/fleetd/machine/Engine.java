@@ -1,6 +1,7 @@
 package io.muster.fleetd.machine;
 
 import io.muster.fleet.plan.Cluster;
+import io.muster.fleet.plan.EnginePlan;
 import io.muster.fleet.plan.EnginePlanner;
 import io.muster.fleet.plan.EngineTask;
 import io.muster.fleet.plan.Machine;
@@ -8,7 +9,6 @@ import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
-import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleetd.store.KnownUnits;
 import io.muster.fleetd.store.Leadership;
@@ -36,6 +36,8 @@ final class Engine {
     private final Duration interval;
     private final Duration ttl;
     private final EngineCounts counts;
+    private final UnitLog waiting =
+            new UnitLog((unit, reason) -> LOG.warn("cannot place unit={} reason=\"{}\"", unit, reason));
     private volatile Deadline settled;
     private volatile boolean leads;
     private Deadline roundEnd = Deadline.in(Duration.ZERO);
@@ -104,15 +106,17 @@ final class Engine {
 
     void resign() {
         leadership.resign();
+        leads = false;
     }
 
     private void place() {
         counts.rounds.incrementAndGet();
         List<Machine> present = machines.list();
-        List<ScheduledUnit> units =
-                known.all().stream().map(StoredUnit::scheduled).toList();
+        List<ScheduledUnit> units = known.all();
         Set<String> spared = settled.isPast() ? Set.of() : unitsOfMissing(present, units);
-        List<EngineTask> tasks = EnginePlanner.plan(new Cluster(present, units)).tasks().stream()
+        EnginePlan plan = EnginePlanner.plan(new Cluster(present, units));
+        waiting.update(plan.waiting());
+        List<EngineTask> tasks = plan.tasks().stream()
                 .filter(task -> !spared.contains(task.unit()))
                 .toList();
         tasks.forEach(this::perform);

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +44,9 @@ public final class FleetNode {
     private final Respondent respondent;
     private final EngineCounts counts = new EngineCounts();
     private final List<Loop> loops = new ArrayList<>();
+    // these keep running while the machine leaves
+    private final List<Loop> lifelines = new ArrayList<>();
+    private final Departure departure;
     private final Outage outage = new Outage();
     private final Loop agentLoop;
     private final boolean fence;
@@ -60,6 +64,7 @@ public final class FleetNode {
     /// @param disableWatches whether it only looks for changes from time to time
     /// @param fence whether the units stop when the keyspace is away for so long that other machines get
     /// them
+    /// @param disableRemoteJournal whether status and journals are kept out of the keyspace
     public record Settings(
             Key root,
             Machine machine,
@@ -68,20 +73,33 @@ public final class FleetNode {
             Path unitsDirectory,
             boolean disableEngine,
             boolean disableWatches,
-            boolean fence) {}
+            boolean fence,
+            boolean disableRemoteJournal) {}
 
     public FleetNode(Settings settings, KeyspaceClient client, Systemd systemd) {
         this.id = settings.machine.id();
         this.registry = new Registry(client, settings.root);
         this.client = client;
-        this.known = new KnownUnits(client, settings.root, !settings.disableWatches);
+        this.known = new KnownUnits(client, settings.root, registry.files(), !settings.disableWatches);
         this.machines = new Machines(client, settings.root);
-        this.presence = new Presence(machines, settings.machine, settings.disableEngine, settings.ttl);
+        this.presence = new Presence(
+                machines,
+                settings.machine,
+                settings.disableEngine,
+                settings.ttl,
+                Optional.of(settings.unitsDirectory.resolve(Presence.STAMP)).filter(_ -> settings.fence));
         this.local = new LocalUnits(settings.unitsDirectory, systemd);
-        this.agent = new Agent(id, registry, known, machines, local, systemd);
-        this.reporter = new Reporter(id, registry, systemd, settings.ttl);
-        this.respondent =
-                new Respondent(id, new Inquiries(client, settings.root, id), settings.unitsDirectory, systemd);
+        this.reporter = new Reporter(id, registry, local, systemd, settings.ttl);
+        var handover = new Handover(id, registry, machines, local, reporter, presence);
+        var rollouts = new Rollouts(id, registry, known, local, presence);
+        this.agent = new Agent(id, known, machines, local, systemd, reporter, handover, rollouts);
+        this.departure = new Departure(local, systemd, reporter);
+        this.respondent = new Respondent(
+                id,
+                new Inquiries(client, settings.root, id),
+                settings.unitsDirectory,
+                systemd,
+                settings.disableRemoteJournal);
         this.fence = settings.fence;
         this.disableWatches = settings.disableWatches;
         Leadership leadership = new Leadership(client, settings.root, id);
@@ -94,26 +112,39 @@ public final class FleetNode {
                 settings.engineInterval,
                 settings.ttl,
                 counts);
-        loops.add(new Loop("presence", presence.pause(), this::renew));
+        lifelines.add(new Loop("presence", presence.pause(), this::renew));
         this.agentLoop = new Loop("agent", REPORT, this::runAgent);
         loops.add(agentLoop);
+        lifelines.add(new Loop("reporter", REPORT, () -> {
+            reporter.renew();
+            return REPORT;
+        }));
+        if (fence) {
+            lifelines.add(
+                    new Loop("fence", Fence.INTERVAL, new Fence(presence, local, systemd, this::wakeAgent)::round));
+        }
         Loop engineLoop = new Loop("engine", settings.engineInterval, engine::round);
         if (!settings.disableEngine) {
             loops.add(engineLoop);
         }
         if (!settings.disableWatches) {
             loops.add(new Loop("watch", REPORT, () -> watch(engineLoop)));
+            loops.add(new Loop("metadata watch", REPORT, () -> {
+                client.follow(machines.directory(id), this::wakeAgent);
+                return Duration.ZERO;
+            }));
             loops.add(new Loop("respondent", REPORT, respondent::receive));
         }
     }
 
     public void start() {
+        lifelines.forEach(loop -> loop.start(outage));
         loops.forEach(loop -> loop.start(outage));
     }
 
     /// The API of the whole cluster, as this machine sees it.
     public FleetApi api(int pageSize) {
-        return new FleetApi(registry, machines, respondent::ask, counts::text, this::isConnected, pageSize);
+        return new FleetApi(registry, known::all, machines, respondent::ask, counts::text, this::isConnected, pageSize);
     }
 
     /// Whether the keyspace answers.
@@ -124,13 +155,17 @@ public final class FleetNode {
     private Duration watch(Loop engineLoop) {
         KnownUnits.Concern concern = known.follow(id);
         if (concern == KnownUnits.Concern.THIS_MACHINE) {
-            changed.set(true);
-            agentLoop.wake();
+            wakeAgent();
         }
         if (concern != KnownUnits.Concern.NOBODY && engine.isLeading()) {
             engineLoop.wake();
         }
         return Duration.ZERO;
+    }
+
+    private void wakeAgent() {
+        changed.set(true);
+        agentLoop.wake();
     }
 
     private Duration renew() {
@@ -150,43 +185,55 @@ public final class FleetNode {
         if (away) {
             // others may have this machine's units by now
             away = false;
-            changed.set(true);
-            agentLoop.wake();
+            wakeAgent();
         }
         return pause;
     }
 
     private Duration runAgent() throws IOException {
         if (fence && presence.isFading()) {
-            agent.fence();
             return REPORT;
         }
         if (changed.getAndSet(false) || nextReconcile.isPast() || known.hasNewGlobal()) {
             nextReconcile = Deadline.in(RETRY);
-            agent.reconcile().forEach(reporter::repeat);
-            if (agent.isSettled() && !disableWatches) {
-                nextReconcile = Deadline.in(SETTLED);
-            }
+            nextReconcile = Deadline.in(
+                    switch (agent.reconcile()) {
+                        case WAITING -> Duration.ZERO;
+                        case BLOCKED -> RETRY;
+                        case SETTLED -> disableWatches ? RETRY : SETTLED;
+                    });
         }
-        reporter.report(local.files(), local.started());
+        agent.report();
         return REPORT;
     }
 
     /// Ends all loops and leaves everything as it is, as a machine does that loses its power.
     public void halt() {
         loops.reversed().forEach(Loop::close);
+        lifelines.reversed().forEach(Loop::close);
     }
 
-    /// Leaves the cluster in good order: the units stop here, and other machines may have them at once.
+    /// Leaves the cluster. The machine stays announced until its last unit is down, so that none runs twice.
     public void leave() {
-        halt();
-        Set<String> units = local.files().keySet();
+        loops.reversed().forEach(Loop::close);
         try {
-            agent.leave();
+            local.read();
+            Set<String> units = local.files().keySet();
+            departure.run(this::handOver);
+            halt();
             signOff(units);
         } catch (IOException e) {
+            halt();
             LOG.warn("the cluster will notice later that this machine has left: {}", e.getMessage());
         }
+    }
+
+    private void handOver(Set<String> units) {
+        presence.beginLeaving();
+        if (engine.isLeading()) {
+            engine.resign();
+        }
+        units.forEach(this::giveUp);
     }
 
     /// Ends all loops and tells the cluster that this machine has left. Its units run on here, as it may have

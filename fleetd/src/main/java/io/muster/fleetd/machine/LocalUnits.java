@@ -1,7 +1,10 @@
 package io.muster.fleetd.machine;
 
+import io.muster.fleet.plan.Requirements;
+import io.muster.fleet.unit.UnitBehavior;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
+import io.muster.fleet.unit.UnitSummary;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -13,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +31,7 @@ final class LocalUnits {
     private final Path directory;
     private final Systemd systemd;
     private final Set<String> strangers = new HashSet<>();
-    private final SortedMap<String, UnitFile> files = new TreeMap<>();
+    private final SortedMap<String, UnitSummary> files = new TreeMap<>();
     private final Set<String> started = new HashSet<>();
     private boolean changed;
 
@@ -37,7 +41,7 @@ final class LocalUnits {
     }
 
     /// Looks into the directory, which somebody else may have changed.
-    void read() throws IOException {
+    synchronized void read() throws IOException {
         files.clear();
         Files.createDirectories(directory);
         try (DirectoryStream<Path> present = Files.newDirectoryStream(directory)) {
@@ -49,6 +53,9 @@ final class LocalUnits {
     }
 
     private void read(Path file, String name) throws IOException {
+        if (name.equals(Presence.STAMP)) {
+            return;
+        }
         if (name.endsWith(STARTED)) {
             started.add(name.substring(0, name.length() - STARTED.length()));
             return;
@@ -60,7 +67,7 @@ final class LocalUnits {
         }
         try {
             UnitName.parse(name);
-            files.put(name, UnitFile.parse(Files.readString(file)));
+            files.put(name, UnitSummary.of(UnitFile.parse(Files.readString(file))));
         } catch (IllegalArgumentException e) {
             if (strangers.add(name)) {
                 LOG.warn("{} is left alone: {}", file, e.getMessage());
@@ -69,17 +76,31 @@ final class LocalUnits {
     }
 
     /// The files by unit, as they were last read or written.
-    Map<String, UnitFile> files() {
+    synchronized Map<String, UnitSummary> files() {
         return Map.copyOf(files);
     }
 
+    /// The units that must run on at most one machine: all but the global ones.
+    synchronized Set<String> exclusive() {
+        return files.entrySet().stream()
+                .filter(file -> !Requirements.of(
+                                new UnitName(file.getKey()), file.getValue().rules())
+                        .global())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+    }
+
+    synchronized UnitBehavior behavior(String unit) throws IOException {
+        return new UnitBehavior(new UnitName(unit), UnitFile.parse(Files.readString(directory.resolve(unit))));
+    }
+
     /// The units that were started and not stopped.
-    Set<String> started() {
+    synchronized Set<String> started() {
         return Set.copyOf(started);
     }
 
     /// Writes a unit's file and makes systemd know it. When that fails, nothing of it stays.
-    void load(String unit, UnitFile text) throws IOException {
+    synchronized void load(String unit, UnitFile text) throws IOException {
         Path file = directory.resolve(unit);
         try {
             write(file, text.text());
@@ -87,7 +108,7 @@ final class LocalUnits {
             if (text.has("Install")) {
                 systemd.enable(file);
             }
-            files.put(unit, text);
+            files.put(unit, UnitSummary.of(text));
             changed = true;
         } catch (IOException e) {
             Files.deleteIfExists(file);
@@ -97,7 +118,7 @@ final class LocalUnits {
     }
 
     /// Removes a unit that is down.
-    void remove(String unit) throws IOException {
+    synchronized void remove(String unit) throws IOException {
         changed = true;
         systemd.disable(unit);
         systemd.resetFailed(unit);
@@ -108,14 +129,14 @@ final class LocalUnits {
     }
 
     /// Has systemd read the files again if any has changed.
-    void reload() throws IOException {
+    synchronized void reload() throws IOException {
         if (changed) {
             systemd.reload();
             changed = false;
         }
     }
 
-    void start(String unit) throws IOException {
+    synchronized void start(String unit) throws IOException {
         reload();
         // on a full disk this fails, and nothing runs that the next daemon would start again
         Path mark = directory.resolve(unit + STARTING);
@@ -139,7 +160,7 @@ final class LocalUnits {
     }
 
     /// Begins to stop a unit, without waiting for it.
-    void stop(String unit) throws IOException {
+    synchronized void stop(String unit) throws IOException {
         systemd.stop(unit);
         started.remove(unit);
         Files.deleteIfExists(directory.resolve(unit + STARTED));

@@ -1,11 +1,15 @@
 package io.muster.fleetd.machine;
 
+import io.muster.fleetd.store.Watchdog;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
 import org.freedesktop.dbus.exceptions.DBusException;
 import org.freedesktop.dbus.messages.Message;
 import org.freedesktop.dbus.messages.MessageFactory;
@@ -22,16 +26,18 @@ final class MessageBus implements AutoCloseable {
     private static final String GREETING = "\0AUTH EXTERNAL\r\nDATA\r\nBEGIN\r\n";
 
     private final SocketChannel channel;
+    private final Duration timeout;
     private final InputStreamMessageReader reader;
     private final OutputStreamMessageWriter writer;
 
-    private MessageBus(SocketChannel channel) {
+    private MessageBus(SocketChannel channel, Duration timeout) {
+        this.timeout = timeout;
         this.channel = channel;
         this.reader = new InputStreamMessageReader(channel);
         this.writer = new OutputStreamMessageWriter(channel);
     }
 
-    static MessageBus connect(String socket) throws IOException, DBusException {
+    static MessageBus connect(String socket, Duration timeout) throws IOException, DBusException {
         SocketChannel channel;
         try {
             channel = SocketChannel.open(UnixDomainSocketAddress.of(socket));
@@ -41,17 +47,19 @@ final class MessageBus implements AutoCloseable {
                             + "); is dbus installed and started?",
                     e);
         }
-        try {
+        var watchdog = new Watchdog(channel, timeout);
+        try (watchdog) {
             channel.write(ByteBuffer.wrap(GREETING.getBytes(StandardCharsets.US_ASCII)));
             String answer = line(channel) + line(channel);
             if (!answer.startsWith("DATA\r\nOK")) {
                 throw new IOException("the message bus at " + socket + " lets nobody in: " + answer.strip());
             }
-            var bus = new MessageBus(channel);
+            var bus = new MessageBus(channel, timeout);
             bus.call(BUS, BUS, "Hello", "");
             return bus;
         } catch (IOException | DBusException e) {
             channel.close();
+            checkTimeout(watchdog, "the message bus", timeout);
             throw e;
         }
     }
@@ -71,15 +79,35 @@ final class MessageBus implements AutoCloseable {
     /// Calls a method of the service's main object, and returns the reply, which may be an error.
     Message call(String service, String type, String method, String signature, Object... arguments)
             throws IOException, DBusException {
-        String path = "/" + service.replace('.', '/');
-        Message call = MESSAGES.createMethodCall(null, service, path, type, method, (byte) 0, signature, arguments);
-        write(call);
-        Message reply = read();
-        // the bus sends signals unasked
-        while (reply.getReplySerial() != call.getSerial()) {
-            reply = read();
+        return callAt(service, "/" + service.replace('.', '/'), type, method, signature, List.of(arguments));
+    }
+
+    /// Calls a method of any object.
+    ///
+    /// @throws InterruptedIOException after the timeout, which also closes the connection
+    Message callAt(String service, String path, String type, String method, String signature, List<Object> arguments)
+            throws IOException, DBusException {
+        Message call =
+                MESSAGES.createMethodCall(null, service, path, type, method, (byte) 0, signature, arguments.toArray());
+        var watchdog = new Watchdog(channel, timeout);
+        try (watchdog) {
+            write(call);
+            Message reply = read();
+            // the bus sends signals unasked
+            while (reply.getReplySerial() != call.getSerial()) {
+                reply = read();
+            }
+            return reply;
+        } catch (IOException e) {
+            checkTimeout(watchdog, service, timeout);
+            throw e;
         }
-        return reply;
+    }
+
+    private static void checkTimeout(Watchdog watchdog, String peer, Duration timeout) throws InterruptedIOException {
+        if (watchdog.hasExpired()) {
+            throw new InterruptedIOException("timed out after " + timeout.toSeconds() + " s waiting for " + peer);
+        }
     }
 
     Message read() throws IOException, DBusException {

@@ -3,20 +3,40 @@ package io.muster.fleetd.machine;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
+import io.muster.keyspace.server.process.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Keeps the machine's key alive, and so knows whether there is a keyspace.
 final class Presence {
+    /// The file in the units directory whose modification time is the last renewal.
+    static final String STAMP = ".renewed";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
     private static final int TRIES = 4;
 
     private final Machines machines;
     private final Machine machine;
     private final boolean engineDisabled;
     private final Duration ttl;
+    private final Optional<Path> stamp;
+    private volatile boolean leaving;
+    private volatile Deadline recovered = Deadline.in(Duration.ZERO);
+    private boolean announced;
     private int failures;
     private long renewed = System.nanoTime();
 
-    Presence(Machines machines, Machine machine, boolean engineDisabled, Duration ttl) {
+    /// @param stamp where to record renewals, so that a daemon that restarts during an outage knows when its key
+    // expires
+    Presence(Machines machines, Machine machine, boolean engineDisabled, Duration ttl, Optional<Path> stamp) {
+        this.stamp = stamp;
         this.machines = machines;
         this.machine = machine;
         this.engineDisabled = engineDisabled;
@@ -33,13 +53,47 @@ final class Presence {
         long asked = System.nanoTime();
         try {
             machines.announce(machine, engineDisabled, ttl);
+            if (isFading()) {
+                recovered = Deadline.in(ttl.dividedBy(2));
+            }
             count(0);
             setRenewed(asked);
+            announced = true;
+            stamp.ifPresent(this::writeStamp);
+            if (leaving) {
+                machines.announceLeaving(machine.id(), ttl);
+            }
             return ttl.dividedBy(2);
         } catch (KeyspaceUnavailable e) {
             count(1);
+            if (!announced) {
+                stamp.ifPresent(this::readStamp);
+            }
             throw e;
         }
+    }
+
+    private void writeStamp(Path file) {
+        try {
+            Files.createDirectories(file.resolveSibling(""));
+            Files.writeString(file, "");
+            Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(age())));
+        } catch (IOException e) {
+            LOG.warn("cannot record the renewal: {}", Reason.of(file, e));
+        }
+    }
+
+    private void readStamp(Path file) {
+        try {
+            Duration age = Duration.between(Files.getLastModifiedTime(file).toInstant(), Instant.now());
+            setRenewed(System.nanoTime() - Math.max(age.toNanos(), age().toNanos()));
+        } catch (IOException e) {
+            LOG.debug("no earlier renewal: {}", Reason.of(file, e));
+        }
+    }
+
+    private synchronized Duration age() {
+        return Duration.ofNanos(System.nanoTime() - renewed);
     }
 
     private synchronized void count(int failed) {
@@ -54,6 +108,24 @@ final class Presence {
     /// left then.
     synchronized boolean isFading() {
         return System.nanoTime() - renewed > ttl.multipliedBy(2).dividedBy(3).toNanos();
+    }
+
+    /// Whether a tenth of the TTL is left, or a second if that is more.
+    boolean isExpiring() {
+        return ttl.minus(age()).toMillis() < Math.max(1000, ttl.toMillis() / 10);
+    }
+
+    /// Whether reports of other machines may be missing only because they expired during an outage.
+    boolean isRecovering() {
+        return isFading() || !recovered.isPast();
+    }
+
+    /// Closes the machine to new units until it has left.
+    void beginLeaving() {
+        if (!leaving) {
+            machines.announceLeaving(machine.id(), ttl);
+            leaving = true;
+        }
     }
 
     void leave() {

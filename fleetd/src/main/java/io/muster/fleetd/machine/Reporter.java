@@ -2,11 +2,14 @@ package io.muster.fleetd.machine;
 
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
-import io.muster.fleet.unit.UnitFile;
+import io.muster.fleet.unit.UnitSummary;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -18,10 +21,13 @@ final class Reporter {
     // A unit counts as running while both its state and its heartbeat are there, so one of them may live longer, and
     // need fewer requests.
     private static final int LONGER = 10;
+    private static final Systemd.Activity ABSENT = new Systemd.Activity(UnitStatus.NOT_FOUND, "inactive", "dead");
 
     private final String id;
     private final Registry registry;
     private final Systemd systemd;
+    private final LocalUnits local;
+    private final CrashLoops crashLoops;
     private final Duration ttl;
     private final Duration period;
     private final Map<String, Report> reports = new ConcurrentHashMap<>();
@@ -30,7 +36,12 @@ final class Reporter {
     /// @param allDue when the rest must be
     private record Report(UnitStatus status, boolean started, Deadline due, Deadline allDue) {}
 
-    Reporter(String id, Registry registry, Systemd systemd, Duration ttl) {
+    /// Why the version of a unit with this hash cannot be loaded, started or stopped.
+    record Problem(String hash, String text) {}
+
+    Reporter(String id, Registry registry, LocalUnits local, Systemd systemd, Duration ttl) {
+        this.local = local;
+        this.crashLoops = new CrashLoops(systemd);
         this.id = id;
         this.registry = registry;
         this.systemd = systemd;
@@ -38,37 +49,74 @@ final class Reporter {
         this.period = ttl.compareTo(SHORT_TTL) > 0 ? ttl.multipliedBy(4).dividedBy(5) : ttl.dividedBy(2);
     }
 
-    /// @param files the units on this machine with their files
-    /// @param started those that shall have a heartbeat
-    void report(Map<String, UnitFile> files, Set<String> started) throws IOException {
-        Map<String, Systemd.Activity> activities = systemd.activities(files.keySet());
+    /// Publishes the states of all local units, and of those that could not be loaded.
+    void report(Map<String, Problem> problems) throws IOException {
+        Map<String, UnitSummary> files = local.files();
+        Set<String> started = local.started();
+        Map<String, Systemd.Activity> activities = files.isEmpty() ? Map.of() : systemd.activities(files.keySet());
+        Set<String> crashing = crashLoops.find(activities);
+        Map<String, UnitStatus> statuses = new TreeMap<>();
+        problems.forEach((unit, problem) -> statuses.put(unit, status(unit, problem.hash, ABSENT, problem.text)));
         files.forEach((unit, file) -> {
             Systemd.Activity activity = activities.get(unit);
+            Problem problem = problems.get(unit);
             if (activity != null) {
-                var status = new UnitStatus(unit, id, file.hash(), activity.load(), activity.active(), activity.sub());
-                report(status, started.contains(unit));
+                String crash = crashing.contains(unit) ? "it exited after its start and systemd restarted it" : "";
+                statuses.put(unit, status(unit, file.hash(), activity, problem == null ? crash : problem.text));
             }
         });
+        statuses.forEach((unit, status) -> report(status, started.contains(unit)));
         for (String unit : Set.copyOf(reports.keySet())) {
-            if (!activities.containsKey(unit)) {
+            if (!statuses.containsKey(unit)) {
                 end(unit);
             }
         }
     }
 
+    private UnitStatus status(String unit, String hash, Systemd.Activity activity, String problem) {
+        return new UnitStatus(unit, id, hash, activity.load(), activity.active(), activity.sub(), problem);
+    }
+
+    /// Publishes that units are about to start. The next report replaces this.
+    void announceStarts(List<String> units) {
+        Map<String, UnitSummary> files = local.files();
+        for (String unit : units) {
+            Report last = reports.get(unit);
+            String hash = Objects.requireNonNull(files.get(unit)).hash();
+            String problem = last != null && last.status.hash().equals(hash) ? last.status.problem() : "";
+            report(status(unit, hash, Systemd.Activity.QUEUED, problem), false);
+        }
+    }
+
+    void started(String unit) {
+        crashLoops.watch(unit);
+    }
+
+    /// Keeps the last reports alive while the agent is busy or systemd hangs: an expired one would mean "stopped".
+    void renew() {
+        reports.keySet().forEach(this::renew);
+    }
+
+    private synchronized void renew(String unit) {
+        Report last = reports.get(unit);
+        if (last != null) {
+            report(last.status, last.started);
+        }
+    }
+
     /// Has a unit reported next time as if it were new.
-    void repeat(String unit) {
-        reports.computeIfPresent(unit, (_, last) -> unknown(last.status()));
+    synchronized void repeat(String unit) {
+        reports.computeIfPresent(unit, (_, last) -> unknown(last.status(), last.started()));
     }
 
-    private static Report unknown(UnitStatus status) {
+    private static Report unknown(UnitStatus status, boolean started) {
         Deadline now = Deadline.in(Duration.ZERO);
-        return new Report(status, false, now, now);
+        return new Report(status, started, now, now);
     }
 
-    private void report(UnitStatus status, boolean started) {
+    private synchronized void report(UnitStatus status, boolean started) {
         String unit = status.name();
-        Report last = reports.getOrDefault(unit, unknown(status));
+        Report last = reports.getOrDefault(unit, unknown(status, false));
         boolean changed = !last.status().equals(status);
         boolean due = last.due().isPast();
         boolean allDue = last.allDue().isPast();
@@ -100,7 +148,7 @@ final class Reporter {
     }
 
     /// Takes back what was told of a unit.
-    void end(String unit) {
+    synchronized void end(String unit) {
         Report last = reports.get(unit);
         if (last != null) {
             registry.endBeat(unit, id);

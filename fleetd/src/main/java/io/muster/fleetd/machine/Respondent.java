@@ -27,12 +27,15 @@ final class Respondent {
     private final Inquiries inquiries;
     private final Path units;
     private final Systemd systemd;
+    private final boolean localOnly;
     private final Semaphore asking = new Semaphore(ASKED_MAX);
     private final Semaphore answering = new Semaphore(ANSWERED_MAX);
 
     /// @param id that of this machine
     /// @param units the directory of the unit files
-    Respondent(String id, Inquiries inquiries, Path units, Systemd systemd) {
+    /// @param localOnly whether to refuse other machines, so that no journal passes through the keyspace
+    Respondent(String id, Inquiries inquiries, Path units, Systemd systemd, boolean localOnly) {
+        this.localOnly = localOnly;
         this.id = id;
         this.inquiries = inquiries;
         this.units = units;
@@ -62,6 +65,10 @@ final class Respondent {
     /// Takes the questions of other machines, as soon as there are any.
     Duration receive() throws InterruptedException {
         for (Inquiries.Received received : inquiries.receive()) {
+            if (localOnly) {
+                reply(received, new Answer(503, "machine " + id + " has disable_remote_journal set"));
+                continue;
+            }
             inquiries.take(received, ANSWERED);
             answer(received.question(), answer -> reply(received, answer));
         }

@@ -6,12 +6,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// What the agent needs of systemd. Every method throws an IOException with the cause when systemd refuses.
 /// To stop or forget what systemd does not know is no fault.
 public interface Systemd {
     /// The three states that systemd tells of a unit, such as `loaded`, `active` and `running`.
     record Activity(String load, String active, String sub) {
+        /// A start that is requested and has not begun. systemd itself calls such a unit inactive.
+        static final Activity QUEUED = new Activity("loaded", "activating", "start-queued");
+
+        boolean isStopping() {
+            return active.equals("deactivating");
+        }
+
         /// Whether it runs, or is on the way there or back.
         boolean isUp() {
             return !active.equals("inactive") && !active.equals("failed");
@@ -36,6 +44,12 @@ public interface Systemd {
     /// Begins to stop a unit, without waiting for it.
     void stop(String unit) throws IOException;
 
+    /// Sends SIGKILL to all processes of a unit.
+    void kill(String unit) throws IOException;
+
+    /// How often `Restart=` has restarted a service since it was started.
+    long restarts(String service) throws IOException;
+
     /// Forgets that a unit has failed.
     void resetFailed(String unit) throws IOException;
 
@@ -44,4 +58,11 @@ public interface Systemd {
 
     /// Has systemd's own programs print what people want to know about a unit.
     Answer answer(Question question) throws IOException, InterruptedException;
+
+    /// The states of those of the units that are starting, running or stopping.
+    default Map<String, Activity> up(Collection<String> units) throws IOException {
+        Map<String, Activity> up = new TreeMap<>(units.isEmpty() ? Map.of() : activities(units));
+        up.values().removeIf(activity -> !activity.isUp());
+        return up;
+    }
 }

@@ -12,7 +12,9 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.V2Request;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -31,12 +34,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The v2 API of an etcd with several members. A request goes to the member that answered last, and to the
 /// next ones when it cannot be reached. Every write of this module may be repeated without harm.
 public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     private static final long WATCH_SECONDS = 20 * 60;
+    private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(1);
 
     private final List<URI> members;
     private final Duration limit;
@@ -62,6 +67,36 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     @Override
     public Optional<Node> read(Key key) {
         return readWithIndex(key).node();
+    }
+
+    @Override
+    public void forEachChild(Key directory, Consumer<Node> visitor) {
+        Read read = new Read(directory, true, true, Read.Consistency.LINEARIZABLE);
+        HttpResponse<InputStream> response = send(
+                V2Request.of(read),
+                head -> head.statusCode() == 200
+                        ? BodySubscribers.ofInputStream()
+                        : BodySubscribers.mapping(BodySubscribers.ofByteArray(), ByteArrayInputStream::new));
+        try (InputStream body = response.body();
+                var _ = new Watchdog(body, LISTING_TIMEOUT)) {
+            if (response.statusCode() == 200) {
+                DirectoryReader.read(body, visitor);
+            } else {
+                // throws unless the directory is merely missing
+                KeyspaceAnswer.read(response.uri().toString(), body.readAllBytes());
+            }
+        } catch (IOException e) {
+            throw new KeyspaceUnavailable("cannot read " + response.uri() + ": " + reason(e));
+        }
+    }
+
+    /// Runs an action once the watch is open and after each change at or below a key, until the watch ends.
+    public void follow(Key key, Runnable action) {
+        try (Changes changes = watch(key)) {
+            do {
+                action.run();
+            } while (changes.next().isPresent());
+        }
     }
 
     /// What a key held at an index, from which on a watch tells the changes.
@@ -134,14 +169,18 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     }
 
     private HttpResponse<byte[]> send(V2Request request) {
+        return send(request, BodyHandlers.ofByteArray());
+    }
+
+    private <T> HttpResponse<T> send(V2Request request, HttpResponse.BodyHandler<T> body) {
         String fault = "";
         int first = preferred.get();
         for (int i = 0; i < members.size(); i++) {
             int member = (first + i) % members.size();
             URI url = members.get(member);
             try {
-                HttpResponse<byte[]> answer =
-                        http.send(request(url, request).timeout(limit).build(), BodyHandlers.ofByteArray());
+                HttpResponse<T> answer =
+                        http.send(request(url, request).timeout(limit).build(), body);
                 if (answer.statusCode() < 500) {
                     if (preferred.getAndSet(member) != member) {
                         endWatches();

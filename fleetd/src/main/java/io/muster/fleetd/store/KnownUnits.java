@@ -1,13 +1,15 @@
 package io.muster.fleetd.store;
 
 import io.muster.fleet.plan.Requirements;
+import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.FleetKeys;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.StoredJson;
-import io.muster.fleet.store.StoredUnit;
+import io.muster.fleet.store.UnitFiles;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
+import io.muster.fleet.unit.UnitSummary;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
@@ -28,15 +30,13 @@ import org.jspecify.annotations.Nullable;
 /// each machine one small line; if each read all units anew, a hundred of them would keep the keyspace
 /// busy for seconds. A unit's file is read when somebody asks for the unit.
 public final class KnownUnits {
-    // so many files are read one by one; for more, all are read at once
-    private static final int FEW_FILES = 10;
 
     private final KeyspaceClient client;
-    private final FleetKeys keys;
+
     private final Key jobs;
     private final boolean follows;
     private final SortedMap<String, Map<String, String>> values = new TreeMap<>();
-    private final Map<String, UnitFile> files = new HashMap<>();
+    private final UnitFiles files;
     private final Set<String> newcomers = new HashSet<>();
     // up to where changes are known; 0 when all must be read
     private long index;
@@ -50,45 +50,51 @@ public final class KnownUnits {
     }
 
     /// @param follows whether a watch tells of changes; else all units are read each time
-    public KnownUnits(KeyspaceClient client, Key root, boolean follows) {
+    public KnownUnits(KeyspaceClient client, Key root, UnitFiles files, boolean follows) {
         this.client = client;
-        this.keys = new FleetKeys(client, root);
-        this.jobs = keys.under(Registry.JOB);
+        this.files = files;
+        this.jobs = new FleetKeys(client, root).under(Registry.JOB);
         this.follows = follows;
     }
 
-    /// All units by name, without those whose file is missing. Their current state is loaded or launched
-    /// when they have a machine, whatever that reports.
-    public List<StoredUnit> all() {
+    /// All units by name, without those whose file is missing.
+    public List<ScheduledUnit> all() {
         return units(_ -> true);
     }
 
     /// The units that a machine may have to run: its own, and those without a machine, such as global ones.
-    public List<StoredUnit> of(String machine) {
+    public List<ScheduledUnit> of(String machine) {
         return units(job -> job.getOrDefault(Registry.TARGET, machine).equals(machine));
     }
 
-    private synchronized List<StoredUnit> units(Predicate<Map<String, String>> wanted) {
+    private synchronized List<ScheduledUnit> units(Predicate<Map<String, String>> wanted) {
         refresh();
         Map<String, Map<String, String>> found = new TreeMap<>(values);
         found.values().removeIf(wanted.negate());
-        readFiles(found.values());
+        files.retain(hashes(values.values()));
+        files.summaries(hashes(found.values()));
         return found.entrySet().stream()
-                .flatMap(job -> file(job.getValue()).map(file -> unit(job.getKey(), job.getValue(), file)).stream())
+                .flatMap(job -> summary(job.getValue()).map(file -> unit(job.getKey(), job.getValue(), file)).stream())
                 .toList();
     }
 
-    private static StoredUnit unit(String name, Map<String, String> job, UnitFile file) {
-        Optional<String> machine = Optional.ofNullable(job.get(Registry.TARGET));
-        boolean beats = machine.equals(Optional.ofNullable(job.get(Registry.HEARTBEAT)));
-        return new StoredUnit(
-                name,
-                file,
-                Optional.ofNullable(job.get(Registry.DESIRED))
-                        .flatMap(TargetState::named)
-                        .orElse(TargetState.INACTIVE),
-                machine.isEmpty() ? TargetState.INACTIVE : beats ? TargetState.LAUNCHED : TargetState.LOADED,
-                machine);
+    private static ScheduledUnit unit(String name, Map<String, String> job, UnitSummary file) {
+        TargetState desired =
+                TargetState.named(job.getOrDefault(Registry.DESIRED, "")).orElse(TargetState.INACTIVE);
+        return new ScheduledUnit(name, file, desired, job.get(Registry.TARGET));
+    }
+
+    /// The whole file of a unit; empty when the unit is gone or no longer has this hash.
+    public synchronized Optional<UnitFile> file(String unit, String hash) {
+        return Optional.ofNullable(values.getOrDefault(unit, Map.of()).get(Registry.OBJECT))
+                .flatMap(files::file)
+                .filter(file -> file.hash().equals(hash));
+    }
+
+    /// Whether the unit is placed on this machine, which has no heartbeat for it.
+    public synchronized boolean lacksHeartbeat(String unit, String machine) {
+        Map<String, String> job = values.getOrDefault(unit, Map.of());
+        return machine.equals(job.get(Registry.TARGET)) && !machine.equals(job.get(Registry.HEARTBEAT));
     }
 
     /// Reads all units if changes may have been missed. Returns whether it did.
@@ -108,7 +114,6 @@ public final class KnownUnits {
             FleetKeys.files(job).forEach(file -> put(present, file));
             values.put(job.key().name(), present);
         }
-        files.keySet().retainAll(hashes(values.values()));
         index = reading.index();
         return true;
     }
@@ -128,25 +133,8 @@ public final class KnownUnits {
                 .collect(Collectors.toSet());
     }
 
-    private Optional<UnitFile> file(Map<String, String> job) {
-        return Optional.ofNullable(files.get(job.getOrDefault(Registry.OBJECT, "")));
-    }
-
-    /// A file never changes, as its hash is its name.
-    private void readFiles(Collection<Map<String, String>> jobs) {
-        Set<String> missing = hashes(jobs);
-        missing.removeAll(files.keySet());
-        List<Node> found = missing.size() > FEW_FILES
-                ? keys.children(keys.under(Registry.UNIT))
-                : missing.stream()
-                        .flatMap(hash -> client.read(keys.under(Registry.UNIT, hash)).stream())
-                        .toList();
-        for (Node file : found) {
-            String hash = file.key().name();
-            if (missing.contains(hash)) {
-                FleetKeys.value(file).flatMap(StoredJson::unit).ifPresent(text -> files.put(hash, text));
-            }
-        }
+    private Optional<UnitSummary> summary(Map<String, String> job) {
+        return files.cachedSummary(job.getOrDefault(Registry.OBJECT, ""));
     }
 
     /// Waits for a change; a heartbeat is none. Who follows must also ask [#hasNewGlobal()] from time to time.
@@ -193,7 +181,7 @@ public final class KnownUnits {
         boolean here = machine.equals(old) || machine.equals(now);
         if (old == null && now == null) {
             here = isGlobal(unit, before) || isGlobal(unit, after);
-            if (file(after).isEmpty()) {
+            if (summary(after).isEmpty()) {
                 // most get a machine in a moment, and then only that needs the file
                 newcomers.add(unit);
             }
@@ -202,8 +190,8 @@ public final class KnownUnits {
     }
 
     private boolean isGlobal(String unit, Map<String, String> job) {
-        return file(job)
-                .map(file -> Requirements.of(new UnitName(unit), file).global())
+        return summary(job)
+                .map(file -> Requirements.of(new UnitName(unit), file.rules()).global())
                 .orElse(false);
     }
 
@@ -215,7 +203,8 @@ public final class KnownUnits {
         Map<String, Map<String, String>> waiting = new TreeMap<>(values);
         waiting.keySet().retainAll(newcomers);
         waiting.values().removeIf(job -> job.containsKey(Registry.TARGET));
-        readFiles(waiting.values());
+        files.retain(hashes(values.values()));
+        files.summaries(hashes(waiting.values()));
         newcomers.clear();
         return waiting.entrySet().stream().anyMatch(job -> isGlobal(job.getKey(), job.getValue()));
     }

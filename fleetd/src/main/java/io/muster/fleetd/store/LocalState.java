@@ -22,7 +22,7 @@ public final class LocalState {
                 .filter(status -> status.machine().equals(machine))
                 .toList();
         Map<String, TargetState> desired = new TreeMap<>();
-        registry.units().stream()
+        registry.jobs().stream()
                 .filter(unit -> unit.machine().filter(machine::equals).isPresent()
                         || statuses.stream().anyMatch(status -> status.name().equals(unit.name())))
                 .forEach(unit -> desired.put(unit.name(), unit.desired()));

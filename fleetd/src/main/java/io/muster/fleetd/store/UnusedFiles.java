@@ -26,16 +26,16 @@ public final class UnusedFiles {
     public void sweep() {
         Map<String, Long> found = new TreeMap<>();
         Set<String> used = used();
-        for (Node file : keys.children(keys.under("unit"))) {
+        keys.client().forEachChild(keys.under("unit"), file -> {
             String hash = file.key().name();
             if (used.contains(hash)) {
-                continue;
+                return;
             }
             boolean old = Long.valueOf(file.modifiedIndex()).equals(unused.get(hash));
             if (!old || !remove(file)) {
                 found.put(hash, file.modifiedIndex());
             }
-        }
+        });
         unused = found;
     }
 

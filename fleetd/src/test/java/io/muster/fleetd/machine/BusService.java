@@ -27,7 +27,7 @@ final class BusService implements AutoCloseable {
 
     BusService(String socket, Function<MethodCall, Answer> answers) throws IOException, DBusException {
         this.answers = answers;
-        this.bus = MessageBus.connect(socket);
+        this.bus = MessageBus.connect(socket, DBusSystemd.TIMEOUT);
         bus.call(MessageBus.BUS, MessageBus.BUS, "RequestName", "su", "org.freedesktop.systemd1", new UInt32(0));
         Thread.ofVirtual().start(this::serve);
     }

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.muster.fleetd.machine.BusService.Answer;
 import io.muster.fleetd.machine.Systemd.Activity;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.freedesktop.dbus.DBusPath;
 import org.freedesktop.dbus.messages.MethodCall;
 import org.freedesktop.dbus.types.UInt32;
@@ -27,7 +30,7 @@ class DBusSystemdTest {
     void start(@TempDir Path directory) throws Exception {
         bus = new LocalBus(directory);
         service = new BusService(bus.socket, DBusSystemdTest::answer);
-        systemd = new DBusSystemd(bus.socket, List.of());
+        systemd = new DBusSystemd(bus.socket, List.of(), DBusSystemd.TIMEOUT);
     }
 
     @AfterEach
@@ -92,5 +95,18 @@ class DBusSystemdTest {
                         "DisableUnitFiles asb [[a.service], true]",
                         "ResetFailedUnit s [a.service]"),
                 service.calls());
+    }
+
+    @Test
+    void hungSystemdTimesOutAndIsReconnected() throws Exception {
+        bus.close();
+        bus.restart();
+        var resume = new CompletableFuture<Answer>();
+        service = new BusService(bus.socket, _ -> resume.join());
+        var impatient = new DBusSystemd(bus.socket, List.of(), Duration.ofSeconds(2));
+        assertThrows(InterruptedIOException.class, impatient::reload);
+        resume.complete(Answer.of(""));
+        impatient.kill("a.service");
+        assertEquals(List.of("Reload  []", "KillUnit ssi [a.service, all, 9]"), service.calls());
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.muster.fleet.unit.UnitFile;
+import io.muster.fleet.unit.UnitSummary;
 import io.muster.fleetd.MemorySystemd;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class LocalUnitsTest {
         var next = new LocalUnits(directory, systemd);
         next.read();
         assertEquals(Set.of("a.service"), next.started());
-        assertEquals(Map.of("a.service", SLEEP, "b.service", SLEEP), next.files());
+        assertEquals(Map.of("a.service", UnitSummary.of(SLEEP), "b.service", UnitSummary.of(SLEEP)), next.files());
         next.remove("a.service");
         next.remove("b.service");
         assertEquals(List.of(), names());

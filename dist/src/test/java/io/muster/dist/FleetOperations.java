@@ -1,0 +1,150 @@
+package io.muster.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.bench.Eventually;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/// The steps of [FleetIT] with units that stop slowly or fail.
+///
+/// @param nodes in the order of their machine IDs, without any units
+record FleetOperations(List<Container> nodes) {
+    /// Records when it runs, and cannot stop while `/run/hold` exists.
+    private static final String SLOW = """
+            [Service]
+            ExecStart=/bin/sh -c "while date +%%s%%N >>/var/lib/ticks; do sleep 0.2; done"
+            ExecStop=/bin/sh -c "sleep 1; while test -e /run/hold; do sleep 0.2; done"
+            TimeoutStopSec=10min
+            """;
+
+    private static final String SLEEP = "[Service]\nExecStart=/bin/sleep infinity\n";
+    private static final String GLOBAL = "[X-Fleet]\nGlobal=true\n";
+
+    void run() throws IOException {
+        startFailsWithItsCause();
+        rolloutHaltsAtFirstFailure();
+        write("slow", SLOW);
+        write("side", SLEEP + "[Unit]\nBindsTo=slow.service\nAfter=slow.service\n[X-Fleet]\nMachineOf=slow.service\n");
+        fleetctl("start slow side");
+        fleetctl("restart slow");
+        host(nodes).await("systemctl is-active side", "active"::equals);
+        drainWaitsForSlowStop();
+        stoppingFleetWaitsForSlowStop();
+        fenceKillsSlowStop();
+        nodes.getFirst().await("fleetctl destroy slow side >/dev/null && echo done", "done"::equals);
+    }
+
+    private void startFailsWithItsCause() throws IOException {
+        startFails("needy", SLEEP + "[Unit]\nRequires=absent.service\n", "absent.service not found");
+        startFails("misspelt", "[Service]\nExecStrat=/bin/true\n", "bad unit file setting");
+        startFails("missing", "[Service]\nExecStart=/bin/absent\n", "it is failed");
+        startFails(
+                "looping",
+                "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/sleep 0.3\nRestart=always\nRestartSec=0\n",
+                "systemd restarted it");
+        fleetctl("destroy needy misspelt missing looping");
+    }
+
+    private void startFails(String unit, String text, String cause) throws IOException {
+        write(unit, text);
+        Command start = nodes.getFirst().exec("fleetctl", "start", "--block-attempts=60", "/srv/" + unit);
+        assertEquals(1, start.exitCode(), unit);
+        assertTrue(start.errors().contains(cause), start.errors());
+    }
+
+    private void rolloutHaltsAtFirstFailure() throws IOException {
+        write("router", SLEEP + GLOBAL);
+        fleetctl("start router");
+        nodes.forEach(node -> node.await("systemctl is-active router", "active"::equals));
+        write("router", "[Service]\nExecStart=/bin/absent\n" + GLOBAL);
+        fleetctl("start --replace router");
+        for (Container node : others(nodes.getFirst())) {
+            node.await("journalctl -u fleet", log -> log.contains("rollout halted"));
+            node.shell("systemctl is-active router && grep infinity /run/fleet/units/router.service");
+        }
+        write("router", SLEEP + "ExecStartPre=/bin/sh -c \"date +%%s%%N >/run/fixed\"\n" + GLOBAL);
+        fleetctl("start --replace router");
+        nodes.getLast().await("cat /run/fixed", time -> !time.isEmpty());
+        List<String> times =
+                nodes.stream().map(node -> node.shell("cat /run/fixed")).toList();
+        assertEquals(times.stream().sorted().toList(), times);
+        fleetctl("destroy router");
+    }
+
+    private void drainWaitsForSlowStop() {
+        Container old = holdHost();
+        old.shell("systemd-run --unit=drain --remain-after-exit fleetctl drain $(cat /etc/machine-id)");
+        old.await(
+                "journalctl -u drain", log -> log.contains("Waiting for unit slow.service: it is still deactivating"));
+        old.shell("rm /run/hold");
+        old.await("systemctl show -P SubState drain", "exited"::equals);
+        assertMovedWithoutOverlap(old);
+        old.shell("fleetctl uncordon $(cat /etc/machine-id)");
+    }
+
+    private void stoppingFleetWaitsForSlowStop() {
+        Container old = holdHost();
+        enableFence(old);
+        // longer than the machine's TTL
+        old.shell(
+                "systemctl stop --no-block fleet; sleep 15; rm /run/hold /etc/fleet/fleet.conf; systemctl stop fleet");
+        assertMovedWithoutOverlap(old);
+        String after = old.shell("systemctl start fleet; systemctl show -P After fleet");
+        assertTrue(after.contains("dbus.service"), after);
+    }
+
+    private void fenceKillsSlowStop() {
+        Container old = holdHost();
+        enableFence(old);
+        old.shell("systemctl kill --signal=STOP etcd2");
+        assertMovedWithoutOverlap(old);
+        old.shell("systemctl kill --signal=CONT etcd2; rm /run/hold /etc/fleet/fleet.conf; systemctl restart fleet");
+        old.await("fleetctl list-machines --no-legend", list -> list.lines().count() == nodes.size());
+    }
+
+    private static void enableFence(Container node) {
+        node.shell("printf 'fence=true\\nagent_ttl=12s\\n' | install -D /dev/stdin /etc/fleet/fleet.conf");
+        node.await(
+                "systemctl kill --kill-whom=main --signal=HUP fleet; sleep 1; ls -A /run/fleet/units",
+                files -> files.contains(".renewed"));
+    }
+
+    private Container holdHost() {
+        Container host = host(nodes);
+        host.shell("touch /run/hold");
+        return host;
+    }
+
+    private void assertMovedWithoutOverlap(Container old) {
+        Container next = host(others(old));
+        next.await("test -s /var/lib/ticks && systemctl is-active side", "active"::equals);
+        old.await("systemctl show -P MainPID slow", "0"::equals);
+        long ended = Long.parseLong(old.shell("tail -n 1 /var/lib/ticks && rm /var/lib/ticks"));
+        assertTrue(ended < Long.parseLong(next.shell("head -n 1 /var/lib/ticks")), old::journal);
+    }
+
+    private static Container host(List<Container> candidates) {
+        Predicate<Container> runs =
+                node -> node.exec("systemctl", "is-active", "slow").exitCode() == 0;
+        Eventually.await("a machine that runs the unit", Duration.ofMinutes(3), () -> candidates.stream()
+                .anyMatch(runs));
+        return candidates.stream().filter(runs).findFirst().orElseThrow();
+    }
+
+    private List<Container> others(Container node) {
+        return nodes.stream().filter(other -> !other.equals(node)).toList();
+    }
+
+    private void write(String unit, String text) throws IOException {
+        nodes.getFirst().write(Map.of("/srv/" + unit + ".service", text));
+    }
+
+    private void fleetctl(String line) {
+        nodes.getFirst().shell("cd /srv && fleetctl --request-timeout=20 " + line);
+    }
+}
