@@ -159,7 +159,9 @@
                 </copy>
                 <copy file="${project.basedir}/../LICENSE" todir="${image}"/>
                 <chmod dir="${image}/bin" includes="*" perm="755"/>
+                <chmod file="${image}/launch/etcd-wrapper" perm="755"/>
                 <symlink link="${image}/bin/etcd" resource="keyspace-server" overwrite="true"/>
+                <symlink link="${image}/bin/etcd2" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/coreos-cloudinit" resource="node-agent" overwrite="true"/>
               </target>
             </configuration>

@@ -1,12 +1,15 @@
 # Run as root before etcd.service starts a member. Debian's etcd-server removes /var/lib/etcd when it is purged, which may
 # be long after this package has taken its place. So the member has a directory of its own, and /var/lib/etcd leads there.
+# $1: the unit, if it is not etcd.service
 set -eu
+[ -z "${MUSTER_ALIAS_OF:-}" ] || exit 0
+unit=${1:-etcd.service}
 shared=/var/lib/etcd
 own=/var/lib/muster-etcd
 install -d -m 700 "$own"
 
 # Where older packages kept it, unless the member was told of a place. A file system of its own cannot be moved.
-if [ "$ETCD_DATA_DIR" = "$own" ] && ! systemctl show --property=ExecStart etcd.service | grep -q -e '-data-dir'; then
+if [ "$ETCD_DATA_DIR" = "$own" ] && ! systemctl show --property=ExecStart "$unit" | grep -q -e '-data-dir'; then
     for part in member/identity identity proxy standby; do
         if [ -e "$shared/$part" ] && rmdir "$own" 2>/dev/null; then
             if mountpoint -q "$shared"; then ln -s "$shared" "$own"; else mv -T "$shared" "$own"; fi
@@ -23,3 +26,6 @@ fi
 
 # also when the account was removed and made again
 [ "$(stat -c %U "$own/")" = etcd ] || chown -R etcd:etcd "$own/"
+
+# Flatcar creates the directory that a drop-in names.
+[ "$unit" != etcd-member.service ] || [ -e "$ETCD_DATA_DIR" ] || install -d -m 700 -o etcd -g etcd "$ETCD_DATA_DIR"

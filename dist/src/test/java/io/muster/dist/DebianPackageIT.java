@@ -3,37 +3,22 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.muster.bench.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestInstance.Lifecycle;
 
 /// The Debian package on a small Debian with systemd.
-@TestInstance(Lifecycle.PER_CLASS)
-class DebianPackageIT {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final String DEBIAN = "muster-package-debian";
-    private static final String MACHINE = "muster-package-machine";
+class DebianPackageIT extends OnStockDebian {
     private static final String MEMBER = "http://127.0.0.1:2379/health";
 
     /// All that there is, but for what a running system keeps for itself, and for /opt, which dpkg takes along when
-    /// nothing else is there. Accounts stay, for files may belong to them, and the home of `etcd`.
+    /// nothing else is there. Accounts stay, for files may belong to them, and the homes of `etcd` and `core`.
     private static final String FILES = "find / -xdev \\( -path /proc -o -path /sys -o -path /run -o -path /tmp"
             + " -o -path /var/tmp -o -path /var/log -o -path /var/lib/dpkg -o -path /var/lib/systemd"
             + " -o -path /var/cache \\) -prune -o ! -name '*-' ! -path /etc/.pwd.lock ! -path /opt"
-            + " ! -path /var/lib/etcd -print"
+            + " ! -path /var/lib/etcd ! -path /home/core -print"
             + " | sort; systemctl list-unit-files --no-legend | sort";
     private static final String USER_DATA = """
             #cloud-config
@@ -47,36 +32,9 @@ class DebianPackageIT {
                   command: start
             """;
 
-    private Path directory;
-    private DockerEngine docker;
-    private Container machine;
-
-    @BeforeAll
-    void prepare() throws IOException {
-        // sockets have short names, so not below the build directory
-        directory = Files.createTempDirectory("muster-docker-");
-        docker = DockerEngine.start(directory);
-        docker.run("import", DebianRootFs.SERVER.tar().toString(), DEBIAN);
-    }
-
-    @AfterAll
-    void removeAll() {
-        if (docker != null) {
-            docker.attempt(List.of("image", "rm", "--force", DEBIAN));
-            docker.close();
-        }
-        Command.run(Path.of("/"), "rm", "-rf", "--one-file-system", directory.toString());
-    }
-
     @BeforeEach
-    void boot() throws IOException {
-        machine = start(docker);
-        docker.run("cp", Packed.once().debian().toString(), machine.name() + ":/tmp/muster.deb");
-    }
-
-    @AfterEach
-    void remove() {
-        docker.attempt(List.of("rm", "--force", "--volumes", MACHINE));
+    void copyPackage() throws IOException {
+        copy(Packed.once().debian(), "/tmp/muster.deb");
     }
 
     /// Boots three times into a member that keeps what was written, and goes without a trace.
@@ -114,7 +72,7 @@ class DebianPackageIT {
     /// Each takes the other's place, and what is left of the other is purged later.
     @Test
     void debiansEtcdAndThePackageKeepTheirHandsOffEachOther() throws IOException {
-        docker.run("cp", debiansEtcd().toString(), machine.name() + ":/tmp/etcd-server.deb");
+        docker.run("cp", download("etcd-server").toString(), machine.name() + ":/tmp/etcd-server.deb");
         machine.shell("dpkg --install /tmp/etcd-server.deb");
         awaitHealth(MEMBER);
 
@@ -171,48 +129,33 @@ class DebianPackageIT {
                 "/var/lib/coreos-cloudinit", machine.shell("ls -d /var/lib/coreos-cloudinit /var/lib/etcd2 || true"));
     }
 
-    /// Debian's own package, as apt has it.
-    private Path debiansEtcd() throws IOException {
-        Command loaded = Command.run(directory, "apt-get", "download", "etcd-server");
-        if (loaded.exitCode() != 0) {
-            throw Tool.leaveOut("left out: apt-get cannot download etcd-server: " + loaded.errors());
-        }
-        return Packed.only(directory, ".deb");
-    }
+    @Test
+    void installationKeepsEarlierSettingsAndGrantsNoSudo() {
+        String settings = machine.shell("dpkg-deb --info /tmp/muster.deb conffiles | xargs");
+        machine.shell("echo ETCD_NAME=early | tee " + settings + " && chmod 600 /etc/default/etcd2");
+        // the account as older packages left it
+        machine.shell("useradd --uid 500 --no-create-home core");
 
-    private static Container start(DockerEngine docker) {
-        List<String> line = new ArrayList<>(List.of("run", "--detach", "--name", MACHINE, "--hostname", "packaged"));
-        line.addAll(SystemdMachines.SYSTEMD);
-        line.addAll(List.of(DEBIAN, "/lib/systemd/systemd"));
-        docker.attempt(List.of("rm", "--force", "--volumes", MACHINE));
-        docker.run(line.toArray(String[]::new));
-        Container machine = new Container(docker, MACHINE);
-        await(
-                machine,
-                "systemd",
-                () -> machine.exec("systemctl", "is-system-running").output().strip(),
-                state -> state.equals("running") || state.equals("degraded"));
-        return machine;
+        machine.shell("dpkg --install /tmp/muster.deb && dpkg --install /tmp/muster.deb");
+
+        assertEquals("ETCD_NAME=early", machine.shell("sort -u " + settings));
+        assertEquals("600", machine.shell("stat -c %a /etc/default/etcd2*"));
+        assertEquals("core", machine.shell("stat -c %U /home/core"));
+        assertEquals("core fleet systemd-journal", machine.shell("id -nG core | xargs -n1 | sort | xargs"));
+        assertEquals(1, machine.exec("su", "core", "-c", "sudo -n true").exitCode());
+
+        machine.shell("chmod 700 /home/core && systemd-tmpfiles --create muster.conf");
+        assertEquals("700", machine.shell("stat -c %a /home/core"));
+        machine.shell("touch /etc/sudoers.d/muster-core && dpkg --purge muster");
+        assertEquals("README", machine.shell("ls /etc/sudoers.d"));
     }
 
     /// Waits until `etcdctl` on the machine says so.
     private void etcdctl(String command, String wanted) {
-        await(
-                machine,
-                "etcdctl " + command,
-                () -> machine.exec("sh", "-c", "etcdctl " + command).output().strip(),
-                wanted::equals);
+        machine.await("etcdctl " + command, wanted::equals);
     }
 
     private void awaitHealth(String url) {
-        await(machine, url, () -> machine.fetch(url, "*/*"), answer -> answer.matches("(?s)HTTP/1.. 200 .*"));
-    }
-
-    private static void await(Container machine, String what, Callable<String> question, Predicate<String> wanted) {
-        try {
-            Eventually.await(what, LIMIT, question, wanted);
-        } catch (IllegalStateException e) {
-            throw new AssertionError(e.getMessage() + "\n" + machine.journal(), e);
-        }
+        machine.await("curl -s -o /dev/null -w '%{http_code}' " + url, "200"::equals);
     }
 }

@@ -1,0 +1,141 @@
+# ExecCondition of the member units, run as root. A machine has one member, whichever of its names is started: this script
+# chooses the unit that runs it. Any other unit starts that one, waits for it, and continues as an alias (member-alias.sh).
+# $1: the unit that is starting
+set -euf
+self=$1
+home=${0%/*/*}
+units="etcd2.service etcd.service etcd-member.service"
+# an EnvironmentFile for each started unit: empty for the member, MUSTER_ALIAS_* for an alias
+roles=/run/muster-member
+last=/var/lib/muster/member-unit
+
+# systemd takes exit codes up to 254 for "skip this unit", which would hide an error here
+trap '[ $? = 0 ] || exit 255' EXIT
+skip() {
+    trap - EXIT
+    exit 1
+}
+
+load() {
+    unit=$1
+    properties=$(systemctl show "$unit" -p Id,LoadState,ActiveState,UnitFileState,Job,MainPID,Type,After \
+        -p Environment,EnvironmentFiles,ExecStart,ExecCondition)
+}
+property() { printf '%s\n' "$properties" | sed -n "s/^$1=//p"; }
+
+# The variables and arguments of the loaded unit, one word a line, in ascending precedence.
+settings() {
+    {
+        property Environment
+        property EnvironmentFiles | while read -r file _; do grep -sv '^[[:space:]]*[#;]' "$file" || true; done
+        property ExecStart | sed 's/.*argv\[\]=[^ ]*//; s/ ; .*//'
+    } | tr -d "\"'" | sed 's/-data-dir  */-data-dir=/; s/ETCD_OPTS=//' | tr ' ' '\n'
+}
+
+is_packaged() { property ExecCondition | grep -q choose-member; }
+is_wanted() { [ "$unit" = "$self" ] || [ -n "$(property Job)" ] || [ "$(property ActiveState)" = activating ]; }
+is_enabled() { [ "$(property UnitFileState)" = enabled ]; }
+is_member() { [ ! -s "$roles/$unit" ] && { [ -e "$roles/$unit" ] || [ "$(property MainPID)" != 0 ]; }; }
+was_member() { grep -qsxF "$unit" "$last"; }
+
+runs_muster() {
+    program=$(property ExecStart | sed -n '1s/^{ path=\([^ ]*\).*/\1/p')
+    [ "$program" -ef "$home/bin/etcd" ] || [ "$program" -ef "$home/launch/etcd-wrapper" ]
+}
+
+# Whether it has options for identity, addresses, TLS or cluster. Tuning alone, such as a timeout, does not count.
+# The options of another program, or of a masked unit, are unknown and assumed to exist.
+is_configured() {
+    [ "$(property LoadState)" != masked ] || return 0
+    runs_muster || [ "$(property Type)" = oneshot ] || return 0
+    settings | grep -vxE "ETCD_NAME=$(cat /etc/machine-id)|ETCD_DATA_DIR=/var/lib/(etcd2|muster-etcd)|[^=]*=" |
+        grep -qiE '^(ETCD_|-)[^=]*(name|dir|urls|addr|discovery|cluster|peers|proxy|config|file)'
+}
+
+# Prints when its data directory was initialized; fails if it holds no data.
+data_created() {
+    directory=$(settings | sed -nE 's/^(ETCD_DATA_DIR|--?data-dir)=//p' | tail -n 1)
+    [ "$directory" != /var/lib/muster-etcd ] || directory="$directory /var/lib/etcd" # see own-data.sh
+    for place in $directory; do
+        for part in member/identity identity member/wal proxy standby log; do
+            ! stat -c %Y "$place/$part" 2>/dev/null || return 0
+        done
+    done
+    return 1
+}
+
+bit() { if "$@" >/dev/null; then echo 1; else echo 0; fi; }
+
+# Prints the claim of the loaded unit as digits, most significant first. docs/machines.md lists the same order.
+claim() {
+    configured=$(bit is_configured) member=$(bit is_member) previous=$(bit was_member)
+    data=$(bit data_created) enabled=$(bit is_enabled) wanted=$(bit is_wanted)
+    used=$((member | previous | data | enabled | wanted))
+    # Another product's etcd-member.service may be unused, or run beside a configured member on other ports.
+    if [ "$unit" = etcd-member.service ] && ! is_packaged && [ "$used$self_configured" != 10 ]; then return; fi
+    # Of two data directories without options, the later one was created by accident.
+    age=1000000000
+    [ "$data$configured" != 10 ] || age=$((9999999999 - $(data_created)))
+    echo "$((configured & used))$member$((previous & (data | configured)))$configured$data$enabled$age$wanted"
+}
+
+become_member() {
+    : >"$roles/$self"
+    # a full disk must not keep the member from starting
+    was_member || { mkdir -p "${last%/*}" && echo "$self" >"$last"; } || true
+    exec 9>&-
+    for other in $running; do
+        echo "$self is configured and replaces $other, which runs without options"
+        load "$other"
+        if is_packaged; then systemctl --no-block restart "$other"; else systemctl --no-block stop "$other"; fi
+        [ "$(property MainPID)" = 0 ] || tail --pid="$(property MainPID)" -f /dev/null
+    done
+}
+
+become_alias() {
+    echo "$chosen runs this machine's member; $self follows it"
+    [ "$self_configured" = 0 ] ||
+        echo "<4>the options of $self are not used; to use them: systemctl mask --now $chosen && systemctl restart $self"
+    echo "MUSTER_ALIAS_OF=$chosen" >"$roles/$self"
+    # the chosen unit may itself be an alias from before its options changed
+    if [ -s "$roles/$chosen" ]; then verb=restart; else verb=start; fi
+    systemctl --no-block $verb "$chosen" || true # member-alias.sh reports its state
+    exec 9>&-
+    load "$chosen"
+    ! property After | tr ' ' '\n' | grep -qxF "$self" || skip # waiting would deadlock
+    while is_wanted; do
+        sleep 1
+        load "$chosen"
+    done
+    echo "MUSTER_ALIAS_STATE=$(property ActiveState)" >>"$roles/$self"
+    load "$self"
+    runs_muster || skip # another program would start a second member
+}
+
+mkdir -p "$roles"
+exec 9>"$roles/lock"
+chmod 600 "$roles/lock"
+flock 9
+rm -f "$roles/$self"
+# a copy of a unit under another name is an additional member on purpose
+case " $units " in *" $self "*) ;; *) exit 0 ;; esac
+load "$self"
+self_configured=$(bit is_configured)
+chosen=$self best=0 running=
+for name in $units; do
+    load "$name"
+    [ "$(property Id)" = "$name" ] || continue
+    # a unit that was masked while it ran has no ExecStopPost to remove this
+    case $(property ActiveState) in inactive | failed) rm -f "$roles/$name" ;; esac
+    if [ "$(property LoadState)" = masked ] && was_member && [ "$self_configured" = 0 ]; then
+        echo "$name is masked, but has this machine's member; to start a new one without options, remove $last"
+    else
+        [ "$(property LoadState)" = loaded ] || is_member || continue
+    fi
+    score=$(claim)
+    [ -n "$score" ] || continue
+    ! is_member || running="$running $name"
+    [ "1$score" -le "$best" ] || chosen=$name best=1$score
+done
+load "$self"
+if [ "$chosen" = "$self" ]; then become_member; else become_alias; fi
