@@ -1,9 +1,10 @@
-# Called by ./muster package: the image as an archive that needs no Java, and as a Debian package. The same image gives
+# Called by ./muster package: the image as an archive, a Debian package and a systemd system extension. The same image gives
 # the same bytes: names are sorted, owners are root, and every time is that of the commit, or the one that the build gave.
-# $1: the image, $2: where both are put
+# usage: package.sh IMAGE DIRECTORY [archive|debian|sysext]...    all formats by default
 set -eu
 image=$1
 out=$2
+shift 2
 here=$(cd "$(dirname "$0")" && pwd)
 
 [ -x "$image/runtime/bin/java" ] || {
@@ -16,8 +17,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 }
 # as the runtime's own header has it
 case $(od -An -tx1 -j18 -N1 "$image/runtime/bin/java" | tr -d ' ') in
-3e) machine=x64 architecture=amd64 ;;
-b7) machine=arm64 architecture=arm64 ;;
+3e) machine=x64 architecture=amd64 systemd_architecture=x86-64 ;;
+b7) machine=arm64 architecture=arm64 systemd_architecture=arm64 ;;
 *)
     echo "$image/runtime is for neither x86-64 nor arm64, and Muster is packed for these two." >&2
     exit 1
@@ -35,7 +36,7 @@ work=$out/package
 rm -rf "$work"
 trap 'rm -rf "$work"' EXIT INT TERM
 
-# What both hold.
+# What all formats hold.
 lay_down() {
     mkdir -p "$(dirname "$1")"
     cp -a "$image" "$1"
@@ -63,6 +64,10 @@ debian() {
     for program in "$root"/opt/muster/bin/*; do
         ln -s "/opt/muster/bin/${program##*/}" "$root/usr/bin/${program##*/}"
     done
+    for system in coreos flatcar; do
+        mkdir "$root/usr/lib/$system"
+        ln -s /opt/muster/launch/etcd-wrapper "$root/usr/lib/$system/"
+    done
     mv "$root/opt/muster/systemd/sysusers.conf" "$root/usr/lib/sysusers.d/muster.conf"
     mv "$root/opt/muster/systemd/tmpfiles.conf" "$root/usr/lib/tmpfiles.d/muster.conf"
     mv "$root/opt/muster/systemd"/*.rules "$root/usr/lib/udev/rules.d/"
@@ -71,15 +76,18 @@ debian() {
     mv "$root/opt/muster/LICENSE" "$root/usr/share/doc/muster/copyright"
     mv "$root/opt/muster/muster.cdx.json" "$root/usr/share/doc/muster/"
     gzip -n -9 <"$here/../CHANGELOG.md" >"$root/usr/share/doc/muster/changelog.gz"
+    cp -R --no-preserve=mode "$here/../examples" "$root/usr/share/doc/muster/"
     for page in "$here"/package/man/*.1; do
         gzip -n -9 <"$page" >"$root/usr/share/man/man1/${page##*/}.gz"
     done
     ln -s keyspace-server.1.gz "$root/usr/share/man/man1/etcd.1.gz"
+    ln -s keyspace-server.1.gz "$root/usr/share/man/man1/etcd2.1.gz"
     ln -s node-agent.1.gz "$root/usr/share/man/man1/coreos-cloudinit.1.gz"
     completions=$root/usr/share/bash-completion/completions
     mkdir -p "$completions" "$root/usr/share/zsh/vendor-completions"
     "$image/bin/etcdctl" completion bash >"$completions/etcdctl"
     "$image/bin/etcdctl" completion zsh >"$root/usr/share/zsh/vendor-completions/_etcdctl"
+    # Changing one of these makes dpkg ask a question on every machine that has edited it.
     cp "$here"/package/default/* "$root/etc/default/"
     (cd "$root" && find etc -type f | LC_ALL=C sort | sed 's,^,/,') >"$root/DEBIAN/conffiles"
     cp "$here"/package/debian/* "$root/DEBIAN/"
@@ -88,6 +96,31 @@ debian() {
     date_all "$root"
     # most of it is compressed already, so xz takes thrice as long and saves a tenth
     dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$out/muster_$(debian_version)_$architecture.deb" >/dev/null
+}
+
+# Everything is below /usr, because an extension with /opt makes all of /opt read-only. Its files hide those of the system,
+# so it omits what Flatcar has: etcdctl, locksmith, etcd-member.service, coreos-cloudinit and the boot units.
+sysext() {
+    usr=$work/sysext/usr
+    units=$usr/lib/systemd/system
+    lay_down "$usr/lib/muster"
+    rm -r "$usr/lib/muster/systemd"
+    mkdir -p "$usr/bin" "$units/fleet.socket.d" "$usr/lib/sysusers.d" "$usr/lib/extension-release.d"
+    for program in discovery-server etcd etcd2 fleetctl fleetd keyspace-server node-agent; do
+        ln -s "../lib/muster/bin/$program" "$usr/bin/"
+    done
+    for unit in discovery-server.service discovery-server.socket etcd.service etcd2.service fleet.service fleet.socket \
+        muster-accounts.service; do
+        sed 's,/opt/muster,/usr/lib/muster,g' "$image/systemd/$unit" >"$units/$unit"
+    done
+    # no installation script creates the socket's owner, and a socket cannot be ordered after muster-accounts.service
+    printf '%s\n' '[Socket]' 'ExecStartPre=systemd-sysusers muster.conf' >"$units/fleet.socket.d/10-accounts.conf"
+    install -m 644 "$image/systemd/sysusers.conf" "$usr/lib/sysusers.d/muster.conf"
+    printf '%s\n' ID=_any "ARCHITECTURE=$systemd_architecture" EXTENSION_RELOAD_MANAGER=1 \
+        >"$usr/lib/extension-release.d/extension-release.muster"
+    date_all "$work/sysext"
+    mksquashfs "$work/sysext" "$out/muster-$version-$systemd_architecture.raw" -noappend -all-root -no-xattrs \
+        -comp gzip -Xcompression-level 6 -quiet -no-progress
 }
 
 debian_version() {
@@ -101,7 +134,7 @@ Version: $(debian_version)
 Architecture: $architecture
 Maintainer: Muster <muster@localhost>
 Depends: libc6 (>= 2.31), passwd
-Recommends: systemd, dbus
+Recommends: systemd, dbus, sudo, openssh-server, openssh-client
 Conflicts: etcd, etcd-server, etcd-client
 Installed-Size: $(du -sk --apparent-size --exclude=DEBIAN "$root" | cut -f1)
 Section: net
@@ -116,7 +149,25 @@ CONTROL
 }
 
 umask 022
-archive &
-debian
-wait $!
+if [ $# = 0 ] && command -v mksquashfs >/dev/null; then
+    set -- archive debian sysext
+elif [ $# = 0 ]; then
+    echo "skipping the system extension: mksquashfs is missing (Debian: apt-get install squashfs-tools)." >&2
+    rm -f "$out"/muster-*.raw
+    set -- archive debian
+fi
+for format; do
+    case $format in
+    archive | debian | sysext) ;;
+    *) echo "unknown format '$format': use archive, debian or sysext." >&2 && exit 2 ;;
+    esac
+done
+jobs=
+for format; do
+    $format &
+    jobs="$jobs $!"
+done
+failed=0
+for job in $jobs; do wait "$job" || failed=1; done
+[ $failed = 0 ]
 cp "$image/muster.cdx.json" "$out/muster-$version.cdx.json"

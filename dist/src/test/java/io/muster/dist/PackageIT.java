@@ -32,10 +32,12 @@ class PackageIT {
 
         assertEquals(-1, Files.mismatch(first.archive(), second.archive()), "the archive");
         assertEquals(-1, Files.mismatch(first.debian(), second.debian()), "the package");
+        assertEquals(-1, Files.mismatch(first.sysext(), second.sysext()), "the system extension");
         Command listed =
                 Command.run(directory, "dpkg-deb", "--contents", first.debian().toString());
         for (String path : List.of(
                 "usr/bin/etcd",
+                "usr/share/doc/muster/examples/flatcar.ign",
                 "usr/share/man/man1/etcd.1.gz",
                 "usr/share/bash-completion/completions/etcdctl",
                 "etc/default/etcd2",
@@ -94,6 +96,7 @@ class PackageIT {
 
         for (List<String> words : List.of(
                 List.of("etcd", "--version"),
+                List.of("etcd2", "--version"),
                 List.of("etcdctl", "--version"),
                 List.of("fleetctl", "--version"),
                 List.of("locksmithctl", "--version"),

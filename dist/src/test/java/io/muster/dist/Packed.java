@@ -7,32 +7,58 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// What `./muster package` makes of the image.
-///
-/// @param archive the `.tar.gz`
-/// @param debian the `.deb`
-record Packed(Path archive, Path debian) {
+/// Each format is built when it is first asked for.
+final class Packed {
     private static final Duration LIMIT = Duration.ofMinutes(3);
+    private static final Packed SHARED = into(Path.of("target", "packed").toAbsolutePath());
 
-    private static Optional<Packed> shared = Optional.empty();
+    private final Path folder;
+    private final Set<String> built = new HashSet<>();
 
-    /// Packs the image once for all suites of a run.
-    static synchronized Packed once() throws IOException {
-        if (shared.isEmpty()) {
-            shared = Optional.of(
-                    into(Files.createDirectories(Path.of("target", "packed").toAbsolutePath())));
-        }
-        return shared.get();
+    private Packed(Path folder) {
+        this.folder = folder;
     }
 
-    /// Packs it into a folder; the suite is left out aloud where that cannot be done.
-    static Packed into(Path folder) throws IOException {
+    /// The files that all suites of a run share.
+    static Packed once() {
+        return SHARED;
+    }
+
+    static Packed into(Path folder) {
+        return new Packed(folder);
+    }
+
+    Path archive() throws IOException {
+        return file("archive", ".tar.gz");
+    }
+
+    Path debian() throws IOException {
         Tool.require("dpkg-deb", "dpkg");
+        return file("debian", ".deb");
+    }
+
+    Path sysext() throws IOException {
+        Tool.require("mksquashfs", "squashfs-tools");
+        return file("sysext", ".raw");
+    }
+
+    private synchronized Path file(String format, String suffix) throws IOException {
+        if (!built.contains(format)) {
+            build(format);
+            built.add(format);
+        }
+        return only(folder, suffix);
+    }
+
+    private void build(String format) throws IOException {
+        Files.createDirectories(folder);
         Path image = Image.current().home();
         if (!Files.exists(image.resolve("muster.cdx.json"))) {
             throw Tool.leaveOut("left out: the image has no list of what is inside; ./muster build makes it");
@@ -41,10 +67,9 @@ record Packed(Path archive, Path debian) {
         Command packed = Command.run(
                 folder,
                 Map.of(),
-                List.of("sh", script.toAbsolutePath().toString(), image.toString(), folder.toString()),
+                List.of("sh", script.toAbsolutePath().toString(), image.toString(), folder.toString(), format),
                 LIMIT);
         assertEquals(0, packed.exitCode(), packed.toString());
-        return new Packed(only(folder, ".tar.gz"), only(folder, ".deb"));
     }
 
     /// What lies in a folder under a name that ends so.
