@@ -6,25 +6,14 @@ sed -i '/^COREOS_/d' /etc/environment 2>/dev/null || true
 printf 'COREOS_PRIVATE_IPV4=%s\nCOREOS_PUBLIC_IPV4=%s\n' "$address" "$address" >>/etc/environment
 mkdir -p /var/lib/coreos-vagrant
 
+# A virtual machine. The container image has the package already, and cannot run Docker.
 if ! command -v node-agent >/dev/null; then
-    dpkg --install /tmp/muster.deb
+    apt-get update -qq
+    DEBIAN_FRONTEND=noninteractive apt-get install -qq -y /tmp/muster.deb curl nano docker.io
     rm -f /tmp/muster.deb
-fi
-
-# CoreOS had this one, and samples of user-data start it. Nothing runs behind it.
-if ! systemctl cat flanneld.service >/dev/null 2>&1; then
-    cat >/etc/systemd/system/flanneld.service <<'UNIT'
-[Unit]
-Description=flanneld, which is not on this machine
-After=etcd2.service
-[Service]
-Type=oneshot
-RemainAfterExit=yes
-ExecStart=/bin/true
-Restart=on-failure
-RestartSec=5s
-UNIT
-    systemctl daemon-reload
+    usermod --append --groups docker core
+    # `vagrant ssh` logs in as the box's own user, who takes the role of core in the guides
+    usermod --append --groups docker,fleet,systemd-journal "${SUDO_USER:-core}"
 fi
 
 # What the first machine's discovery service answers to GET $1, without the head.
@@ -70,10 +59,25 @@ done
 # moved in one piece to where muster-boot-late.path waits for it
 base64 --decode <<<"$user_data" | sed "/^[[:space:]]*#/!s|<token>|$(cat "$kept")|g" >/var/lib/coreos-vagrant/draft
 mv /var/lib/coreos-vagrant/draft /var/lib/coreos-vagrant/vagrantfile-user-data
-timeout 300 node-agent status --wait
+systemctl start muster-boot-late.service || true # waits for it; the status below has the result
 
-# With the last machine the cluster is there, and who asks it now gets an answer.
-if [ "$address" = "$last" ] && [ -n "$(systemctl list-units --no-legend --state=active,activating 'etcd*.service')" ]; then
+# Members wait for each other, so only the last machine can wait for its units.
+status=0
+if [ "$address" = "$last" ]; then
+    node-agent status --wait --timeout=300 || status=$?
+else
+    node-agent status || status=$?
+    [ $status != 3 ] || status=0
+fi
+
+has_member="systemctl is-active etcd etcd2 etcd-member | grep -q '^activ'"
+if [ $status != 0 ]; then
+    # Samples for CoreOS start units that Debian lacks, such as flanneld. Their cluster still forms.
+    timeout 30 bash -c "until $has_member; do sleep 1; done" || exit $status
+    echo "warning: $HOSTNAME starts its member, but is not in the state that user-data requests; see the report above" >&2
+fi
+
+if [ "$address" = "$last" ] && bash -c "$has_member"; then
     timeout 60 bash -c 'until etcdctl cluster-health >/dev/null 2>&1; do sleep 1; done' ||
         echo "the cluster does not answer yet; ask it again: vagrant ssh ${HOSTNAME} -c 'etcdctl cluster-health'"
 fi

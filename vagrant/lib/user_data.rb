@@ -77,7 +77,7 @@ module Muster
 
     # Whether a member's unit, a drop-in of it or a file of variables names the cluster.
     def named_in_units?
-      units = entries(value(document, 'coreos'), 'units').select { |unit| said(unit, 'name').match?(/\Aetcd2?\.service\z/) }
+      units = entries(value(document, 'coreos'), 'units').select { |unit| said(unit, 'name').match?(/\Aetcd(2|-member)?\.service\z/) }
       texts = (units + units.flat_map { |unit| entries(unit, 'drop-ins') }).map { |entry| said(entry, 'content') }
       files = entries(document, 'write-files').select { |file| said(file, 'path').include?('etcd') }
       (texts + files.map { |file| said(file, 'content') }).any? { |content| content.match?(IN_UNITS) }
