@@ -11,10 +11,10 @@ final class RebootCheck {
     private static final String CLUSTER = "curl -sfi http://127.0.0.1:2379/v2/keys/ | grep -i '^x-etcd-cluster-id'"
             + " && etcdctl member list | sed 's/ isLeader=.*//' | sort";
 
-    /// Docker rewrites these three at every start, so only their contents count.
+    /// Docker rewrites these three at every start, so only their contents count. systemd recreates /etc/mtab.
     private static final String FILES = """
             find /etc /home /root /srv /opt /usr/local /var/lib/coreos-cloudinit ! -type d ! -name boot-report.json \
-            ! -path /etc/hosts ! -path /etc/hostname ! -path /etc/resolv.conf -printf '%p %m %u:%g %T@ %s %l\\n'
+            ! -path /etc/mtab ! -path /etc/hosts ! -path /etc/hostname ! -path /etc/resolv.conf -printf '%p %m %u:%g %T@ %s %l\\n'
             grep '' /etc/hosts /etc/hostname /etc/resolv.conf""";
 
     private RebootCheck() {}
