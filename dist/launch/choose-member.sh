@@ -21,7 +21,13 @@ load() {
     properties=$(systemctl show "$unit" -p Id,LoadState,ActiveState,UnitFileState,Job,MainPID,Type,After \
         -p Environment,EnvironmentFiles,ExecStart,ExecCondition)
 }
-property() { printf '%s\n' "$properties" | sed -n "s/^$1=//p"; }
+property() {
+    while IFS= read -r line; do
+        case $line in "$1="*) printf '%s\n' "${line#*=}" ;; esac
+    done <<END
+$properties
+END
+}
 
 # The variables and arguments of the loaded unit, one word a line, in ascending precedence.
 settings() {
@@ -58,7 +64,9 @@ data_created() {
     [ "$directory" != /var/lib/muster-etcd ] || directory="$directory /var/lib/etcd" # see own-data.sh
     for place in $directory; do
         for part in member/identity identity member/wal proxy standby log; do
-            ! stat -c %Y "$place/$part" 2>/dev/null || return 0
+            [ -e "$place/$part" ] || continue
+            stat -c %Y "$place/$part"
+            return
         done
     done
     return 1
