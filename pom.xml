@@ -51,6 +51,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <dbus-java.version>5.2.2</dbus-java.version>
     <diff-utils.version>4.18</diff-utils.version>
     <grpc.version>1.85.1</grpc.version>
@@ -62,6 +63,7 @@
     <junit.version>6.1.3</junit.version>
     <micrometer.version>1.18.0</micrometer.version>
     <microraft.version>0.7</microraft.version>
+    <mime4j.version>0.8.15</mime4j.version>
     <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- the one that Micrometer uses -->
@@ -214,6 +216,12 @@
         <version>${jmustache.version}</version>
       </dependency>
       <dependency>
+        <!-- Mime4j and Testcontainers ask for different versions -->
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -359,6 +367,11 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <version>${prometheus.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.james</groupId>
+        <artifactId>apache-mime4j-core</artifactId>
+        <version>${mime4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.bouncycastle</groupId>

@@ -77,6 +77,7 @@ public record CloudConfig(
             String name,
             @Nullable String passwordHash,
             List<String> authorizedKeys,
+            List<KeySource> keySources,
             @Nullable String gecos,
             @Nullable String homedir,
             boolean noCreateHome,
@@ -89,6 +90,7 @@ public record CloudConfig(
             String documentPath) {
         public User {
             authorizedKeys = List.copyOf(authorizedKeys);
+            keySources = List.copyOf(keySources);
             groups = List.copyOf(groups);
         }
     }
@@ -98,8 +100,9 @@ public record CloudConfig(
     /// @param path absolute and without `.` and `..`
     /// @param mode permission bits, set-uid, set-gid and sticky included
     /// @param owner in the format of chown(1), or null for root
+    /// @param append whether an existing file keeps its content
     public record FileEntry(
-            String path, Bytes content, int mode, @Nullable String owner, String documentPath) {}
+            String path, Bytes content, int mode, @Nullable String owner, boolean append, String documentPath) {}
 
     /// A unit of systemd or systemd-networkd.
     ///

@@ -8,17 +8,12 @@ import io.muster.cloudconfig.CloudConfig.Update;
 import io.muster.cloudconfig.CloudConfig.User;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.ContentEncoding;
-import io.muster.cloudconfig.document.KeyPositions;
 import io.muster.cloudconfig.document.Value;
-import io.muster.cloudconfig.document.YamlNode;
 import io.muster.cloudconfig.document.YamlScalars;
-import io.muster.cloudconfig.report.Position;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
 import io.muster.cloudconfig.rules.FileRules;
-import io.muster.cloudconfig.rules.PlaceholderRules;
-import io.muster.cloudconfig.rules.Rules;
-import io.muster.cloudconfig.rules.SchemaCheck;
+import io.muster.cloudconfig.rules.IgnoredFileKeys;
 import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import io.muster.cloudconfig.schema.UnitCommand;
@@ -44,19 +39,15 @@ public final class CloudConfigParser {
     /// All findings in a document. Placeholders for addresses may still be in it.
     ///
     /// @param deployment the known facts about the machines that use the document
-    public static Report check(String text, Deployment deployment) {
+    public static Report check(UserData data, Scope scope, Deployment deployment) {
         Report.Builder report = new Report.Builder();
-        KeyPositions positions = read(text, deployment, report).positions();
-        if (deployment.addresses() != null) {
-            report.addAll(deployment.addresses().unknownIn(text, positions));
-        }
+        new DocumentReader(scope, deployment, report).read(data);
         return report.build();
     }
 
     /// The discovery URL of the member in the document, or empty when there is none.
-    public static Optional<String> discovery(String text) {
-        return read(text, Deployment.UNKNOWN, new Report.Builder())
-                .document()
+    public static Optional<String> discovery(UserData data) {
+        return readQuietly(data, Scope.COREOS)
                 .flatMap(document -> document.section("coreos"))
                 .flatMap(coreos ->
                         coreos.section(OptionSection.ETCD2.key()).or(() -> coreos.section(OptionSection.ETCD.key())))
@@ -66,15 +57,14 @@ public final class CloudConfigParser {
 
     /// Parses a document after its address placeholders were filled in. The findings keep the positions of the
     /// text before that.
-    public static Parsed parse(String text, Addresses addresses) {
+    public static Parsed parse(UserData data, Scope scope, Addresses addresses) {
         Report.Builder report = new Report.Builder();
-        Content content = read(text, Deployment.UNKNOWN, report);
-        Optional<Value.Section> document = content.document();
-        report.addAll(addresses.unknownIn(text, content.positions()));
-        String filled = addresses.fill(text);
-        if (document.isPresent() && !filled.equals(text)) {
+        Optional<Value.Section> document =
+                new DocumentReader(scope, new Deployment(addresses, null, null), report).read(data);
+        UserData filled = data.mapDocuments(addresses::fill);
+        if (document.isPresent() && !filled.equals(data)) {
             Report.Builder second = new Report.Builder();
-            document = read(filled, Deployment.UNKNOWN, second).document();
+            document = new DocumentReader(scope, Deployment.UNKNOWN, second).read(filled);
             if (second.build().hasErrors()) {
                 report.addAll(second.build());
             }
@@ -100,9 +90,8 @@ public final class CloudConfigParser {
     }
 
     /// Parses the usable part of a document with errors. The document must at least be YAML.
-    public static PartialConfig parseLeniently(String text, Addresses addresses) {
-        Optional<Value.Section> read = read(addresses.fill(text), Deployment.UNKNOWN, new Report.Builder())
-                .document();
+    public static PartialConfig parseLeniently(UserData data, Scope scope, Addresses addresses) {
+        Optional<Value.Section> read = readQuietly(data.mapDocuments(addresses::fill), scope);
         if (read.isEmpty()) {
             return PartialConfig.NOTHING;
         }
@@ -128,21 +117,8 @@ public final class CloudConfigParser {
         return new PartialConfig(config, omitted);
     }
 
-    /// @param document empty when the text is not YAML
-    private record Content(Optional<Value.Section> document, KeyPositions positions) {}
-
-    private static Content read(String text, Deployment deployment, Report.Builder report) {
-        Optional<YamlNode> tree = YamlReader.read(text, report);
-        if (tree.isEmpty() && !report.hasErrors()) {
-            SchemaCheck.empty(report, Position.START);
-        }
-        Optional<Value.Section> document = tree.map(found -> new SchemaCheck(report).document(found));
-        KeyPositions positions = tree.map(KeyPositions::of).orElse(KeyPositions.NONE);
-        document.ifPresent(section -> {
-            PlaceholderRules.check(text, positions, report);
-            Rules.check(section, deployment, report);
-        });
-        return new Content(document, positions);
+    private static Optional<Value.Section> readQuietly(UserData data, Scope scope) {
+        return new DocumentReader(scope, Deployment.UNKNOWN, new Report.Builder()).read(data);
     }
 
     private static CloudConfig config(Value.Section document) {
@@ -179,6 +155,7 @@ public final class CloudConfigParser {
                         name.value(),
                         string(user, "passwd"),
                         keys(user),
+                        keySources(user),
                         string(user, "gecos"),
                         string(user, "homedir"),
                         user.flag("no_create_home"),
@@ -204,6 +181,7 @@ public final class CloudConfigParser {
                                 .map(mode -> Integer.parseInt(mode.value(), 8))
                                 .orElse(DEFAULT_MODE),
                         string(file, "owner"),
+                        file.flag(IgnoredFileKeys.APPEND),
                         documentPath)));
     }
 
@@ -262,6 +240,15 @@ public final class CloudConfigParser {
                                 .map(dropIn -> new DropIn(plain(dropIn, "name"), plain(dropIn, "content")))
                                 .toList(),
                         documentPath));
+    }
+
+    private static List<KeySource> keySources(Value.Section user) {
+        List<KeySource> sources = new ArrayList<>();
+        user.text("coreos_ssh_import_github").ifPresent(login -> sources.add(new KeySource.GitHub(login.value())));
+        user.texts("coreos_ssh_import_github_users").forEach(login -> sources.add(new KeySource.GitHub(login.value())));
+        user.text("coreos_ssh_import_url")
+                .ifPresent(url -> sources.add(new KeySource.Url(url.value().strip())));
+        return sources;
     }
 
     private static List<String> keys(Value.Section section) {

@@ -23,7 +23,7 @@ final class FirstLine {
     /// coreos-cloudinit strips the white space of Go's `unicode.IsSpace`.
     private static final Pattern HEADER = Pattern.compile("#cloud-config[\\p{Z}\\t-\\r\\x85]*+");
 
-    private static final Pattern MIME = Pattern.compile("(?i)(content-[a-z-]+|mime-version):.*");
+    private static final Pattern MIME = Pattern.compile("(?i)(From .*+\\R)?(content-[a-z-]+|mime-version):");
     private static final Pattern WEB_PAGE = Pattern.compile("(?i)<(!doctype html|html|head)\\b.*");
     private static final Pattern WRITTEN_OUT = Pattern.compile("[\"']?#cloud-config\\\\[nr]");
     private static final Pattern KEY = Pattern.compile("[\\w-]+:(\\s.*)?|---");
@@ -52,6 +52,10 @@ final class FirstLine {
 
     static boolean isHeader(String line) {
         return HEADER.matcher(line).matches();
+    }
+
+    static boolean isMime(String text) {
+        return MIME.matcher(text).lookingAt();
     }
 
     static String of(String text) {
@@ -103,10 +107,8 @@ final class FirstLine {
 
     private Optional<Cause> otherFormat() {
         String start = text.stripLeading();
-        if (MIME.matcher(of(start)).lookingAt()) {
-            return Optional.of(new Cause(
-                    "this is a MIME message, and multipart user-data is not read",
-                    "use only the part that begins with #cloud-config"));
+        if (isMime(start)) {
+            return Optional.of(new Cause("there is white space before the headers of this MIME message", "remove it"));
         }
         if (WEB_PAGE.matcher(of(start)).lookingAt()) {
             return Optional.of(new Cause("this is a web page", "download the file itself, not the page that shows it"));

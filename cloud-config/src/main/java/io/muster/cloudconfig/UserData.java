@@ -19,6 +19,8 @@ import java.nio.charset.CoderResult;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// User-data in one of its formats, which the first line tells (coreos-cloudinit 1.14.0, `initialize`).
 public sealed interface UserData {
@@ -26,7 +28,34 @@ public sealed interface UserData {
     record Nothing() implements UserData {}
 
     /// A `#cloud-config` document, as it was written.
-    record Document(String text) implements UserData {}
+    record Document(String text) implements UserData {
+        static UserData decode(byte[] data) {
+            CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+            ByteBuffer in = ByteBuffer.wrap(data);
+            CharBuffer out = CharBuffer.allocate(data.length);
+            CoderResult result = decoder.decode(in, out, true);
+            String text = out.flip().toString();
+            if (!result.isError()) {
+                return new Document(text);
+            }
+            return new Unrecognised(new Finding(
+                    new LineMap(text).at(text.codePointCount(0, text.length())),
+                    Severity.ERROR,
+                    FindingCode.SYNTAX,
+                    "the byte after %s is not UTF-8"
+                            .formatted(Quoted.of(
+                                    text.substring(text.lastIndexOf('\n') + 1).strip())),
+                    "save the file as UTF-8, or write the content as base64 with an encoding",
+                    "invalid UTF-8"));
+        }
+    }
+
+    /// A MIME message. Its documents are merged, and its scripts run after them.
+    record Multipart(List<UserData> parts) implements UserData {
+        public Multipart {
+            parts = List.copyOf(parts);
+        }
+    }
 
     /// A script that begins with `#!` and runs once as root.
     record Script(Bytes text) implements UserData {
@@ -51,7 +80,7 @@ public sealed interface UserData {
         }
     }
 
-    /// An Ignition config. Ignition has applied it before, so nothing is left to do.
+    /// An Ignition config, which only Ignition can apply.
     record Ignition() implements UserData {}
 
     /// Data of an unknown format.
@@ -83,32 +112,15 @@ public sealed interface UserData {
             return new Script(Bytes.of(data));
         }
         if (FirstLine.isHeader(FirstLine.of(text))) {
-            return document(data);
+            return Document.decode(data);
+        }
+        if (FirstLine.isMime(text)) {
+            return MimeReader.read(data);
         }
         if (text.stripLeading().startsWith("{") && isIgnition(text)) {
             return new Ignition();
         }
         return new Unrecognised(FirstLine.fault(data));
-    }
-
-    private static UserData document(byte[] data) {
-        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(data);
-        CharBuffer out = CharBuffer.allocate(data.length);
-        CoderResult result = decoder.decode(in, out, true);
-        String text = out.flip().toString();
-        if (!result.isError()) {
-            return new Document(text);
-        }
-        return new Unrecognised(new Finding(
-                new LineMap(text).at(text.codePointCount(0, text.length())),
-                Severity.ERROR,
-                FindingCode.SYNTAX,
-                "the byte after %s is not UTF-8"
-                        .formatted(Quoted.of(
-                                text.substring(text.lastIndexOf('\n') + 1).strip())),
-                "save the file as UTF-8, or write the content as base64 with an encoding",
-                "invalid UTF-8"));
     }
 
     /// Whether a JSON text has one of the keys that name a version of Ignition. JSON is valid YAML.
@@ -127,17 +139,65 @@ public sealed interface UserData {
                                 .anyMatch(inner -> inner.key().equals("version")));
     }
 
+    /// The parts of a MIME message, or this data alone.
+    default List<UserData> parts() {
+        return List.of(this);
+    }
+
+    /// The texts of all documents, in order.
+    default List<String> documents() {
+        return parts().stream()
+                .flatMap(
+                        part -> part instanceof Document document ? Stream.of(document.text()) : Stream.<String>empty())
+                .toList();
+    }
+
+    /// All scripts, in order.
+    default List<Script> scripts() {
+        return parts().stream()
+                .filter(Script.class::isInstance)
+                .map(Script.class::cast)
+                .toList();
+    }
+
+    /// The same data with the text of each document edited.
+    default UserData mapDocuments(UnaryOperator<String> edit) {
+        return switch (this) {
+            case Document document -> new Document(edit.apply(document.text()));
+            case Multipart message ->
+                new Multipart(message.parts().stream()
+                        .map(part -> part.mapDocuments(edit))
+                        .toList());
+            case Nothing _, Script _, Ignition _, Unrecognised _ -> this;
+        };
+    }
+
+    /// The findings outside the documents.
+    default Report formatReport() {
+        return switch (this) {
+            case Document _, Nothing _ -> Report.CLEAN;
+            case Unrecognised unrecognised -> new Report(List.of(unrecognised.finding()));
+            case Script script -> script.headerCheck();
+            case Multipart message ->
+                new Report(message.parts().stream()
+                        .flatMap(part -> part.formatReport().findings().stream())
+                        .toList());
+            case Ignition _ ->
+                new Report(List.of(new Finding(
+                        Position.START,
+                        Severity.WARNING,
+                        FindingCode.OTHER_FORMAT,
+                        "this is an Ignition config, which Muster does not apply",
+                        "boot a system that has Ignition, or write a #cloud-config",
+                        null)));
+        };
+    }
+
     /// All findings in the data.
     ///
     /// @param deployment the known facts about the machines that use the data
     default Report report(Deployment deployment) {
-        return switch (this) {
-            case Document document -> CloudConfigParser.check(document.text(), deployment);
-            case Unrecognised unrecognised -> new Report(List.of(unrecognised.finding()));
-            case Nothing nothing -> Report.CLEAN;
-            case Script script -> script.headerCheck();
-            case Ignition ignition -> Report.CLEAN;
-        };
+        return CloudConfigParser.check(this, Scope.ALL, deployment);
     }
 
     /// All findings that need no facts about the machines.

@@ -58,22 +58,25 @@ class DeploymentTest {
                 List.of(
                         "f:5:35: warning: $private_ipv4 in coreos.etcd2.advertise-client-urls is not known and becomes nothing; give --private-ipv4"
                                 + " [address-unset]"),
-                CloudConfigParser.check(TEXT, new Deployment(publicOnly, null, null))
+                new UserData.Document(TEXT)
+                        .report(new Deployment(publicOnly, null, null))
                         .lines("f"));
-        assertEquals(Report.CLEAN, CloudConfigParser.check(TEXT, Deployment.UNKNOWN));
+        assertEquals(Report.CLEAN, new UserData.Document(TEXT).report(Deployment.UNKNOWN));
     }
 
     private static List<String> found(String text, int machines, @Nullable Integer tokenSize) {
-        return CloudConfigParser.check(text, new Deployment(null, machines, tokenSize))
+        return new UserData.Document(text)
+                .report(new Deployment(null, machines, tokenSize))
                 .lines("f");
     }
 
     private static List<String> codes(String member, int machines) {
         String text = "#cloud-config\ncoreos: {%s, units: [{name: %s.service, command: start}]}"
                 .formatted(member, member.substring(0, member.indexOf(':')));
-        return CloudConfigParser.check(text, new Deployment(null, machines, null)).findings().stream()
-                .map(finding -> finding.code().toString())
-                .sorted()
-                .toList();
+        return new UserData.Document(text)
+                .report(new Deployment(null, machines, null)).findings().stream()
+                        .map(finding -> finding.code().toString())
+                        .sorted()
+                        .toList();
     }
 }

@@ -72,7 +72,8 @@ class DocumentTest {
     }
 
     private static CloudConfig config(String text) {
-        CloudConfigParser.Parsed parsed = CloudConfigParser.parse("#cloud-config\n" + text, Addresses.NONE);
+        CloudConfigParser.Parsed parsed =
+                CloudConfigParser.parse(new UserData.Document("#cloud-config\n" + text), Scope.ALL, Addresses.NONE);
         assertEquals(0, parsed.report().count(Severity.ERROR), parsed.report()::toString);
         return parsed.config();
     }

@@ -84,7 +84,7 @@ class HostileDocumentTest {
     }
 
     private static List<FindingCode> codes(String text) {
-        return assertTimeoutPreemptively(LIMIT, () -> CloudConfigParser.check(text, Deployment.UNKNOWN))
+        return assertTimeoutPreemptively(LIMIT, () -> new UserData.Document(text).report(Deployment.UNKNOWN))
                 .findings()
                 .stream()
                 .map(Finding::code)

@@ -93,8 +93,8 @@ class SpoiltDocumentTest {
                 String text = spoilt(random);
                 try {
                     UserData.recognise(text.getBytes(UTF_8));
-                    CloudConfigParser.check(text, Deployment.UNKNOWN);
-                    CloudConfigParser.parse(text, Addresses.NONE);
+                    new UserData.Document(text).report(Deployment.UNKNOWN);
+                    CloudConfigParser.parse(new UserData.Document(text), Scope.ALL, Addresses.NONE);
                 } catch (RuntimeException e) {
                     fail("round " + round + ":\n" + text, e);
                 }

@@ -24,9 +24,10 @@ class TemplateTest {
     void theTemplateSaysOnlyThatItsTokenIsToBeFilledIn() {
         assertEquals(
                 List.of(FindingCode.TOKEN_PLACEHOLDER),
-                CloudConfigParser.check(TEXT, Deployment.UNKNOWN).findings().stream()
-                        .map(Finding::code)
-                        .toList());
+                new UserData.Document(TEXT)
+                        .report(Deployment.UNKNOWN).findings().stream()
+                                .map(Finding::code)
+                                .toList());
     }
 
     @Test
@@ -34,7 +35,7 @@ class TemplateTest {
         String filled = TokenPlaceholder.fill(TEXT, "http://127.0.0.1:8087/0123");
         Addresses addresses = new Addresses("203.0.113.1", "10.0.0.1", null, null);
 
-        CloudConfigParser.Parsed parsed = CloudConfigParser.parse(filled, addresses);
+        CloudConfigParser.Parsed parsed = CloudConfigParser.parse(new UserData.Document(filled), Scope.ALL, addresses);
 
         assertEquals(Report.CLEAN, parsed.report());
         assertEquals(

@@ -27,7 +27,8 @@ final class ApplyCommand implements Callable<Integer> {
                         TargetSystem.LIVE,
                         InstantSource.system(),
                         spec.commandLine().getOut())
-                .perform(userData::read, userData.sources());
+                .perform(userData::readForThisSystem, userData.sources())
+                .requireSuccess(userData.sources());
         return 0;
     }
 }

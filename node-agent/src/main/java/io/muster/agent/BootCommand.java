@@ -15,7 +15,8 @@ import picocli.CommandLine.Spec;
                 + " report. Without a --from option, the places of a CoreOS machine are searched: a config drive at"
                 + " /media/configdrive or /media/configvirtfs, an OVF environment at /media/ovfenv/ovf-env.xml,"
                 + " cloud-config-url on the kernel's command line,"
-                + " /var/lib/coreos-vagrant/vagrantfile-user-data, /var/lib/coreos-install/user_data.",
+                + " /var/lib/coreos-vagrant/vagrantfile-user-data, /var/lib/coreos-install/user_data."
+                + " Where cloud-init provisioned the machine, only the coreos section of its user-data is applied.",
         mixinStandardHelpOptions = true)
 final class BootCommand implements Callable<Integer> {
     @Mixin
@@ -29,21 +30,16 @@ final class BootCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
-        if (sources.isEmpty() && !sources.useDefaults()) {
-            spec.commandLine().getOut().println("there is no user-data on this machine, so there is nothing to do");
-            return 0;
-        }
         new LiveRun(
                         TargetSystem.LIVE,
                         InstantSource.system(),
                         spec.commandLine().getOut())
-                .perform(
-                        () -> BootRequest.read(
-                                sources.unattended().choose(null),
-                                options,
-                                sources,
-                                spec.commandLine().getErr()),
-                        sources);
+                .boot(
+                        options,
+                        sources,
+                        AddressDetection.live(),
+                        spec.commandLine().getErr())
+                .requireSuccess(sources);
         return 0;
     }
 }

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.muster.agent.machine.StoredScript;
 import io.muster.cloudconfig.plan.Plan;
+import io.muster.cloudconfig.plan.Step;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -15,14 +17,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The report of a boot: a JSON object for programs, lines for people.
 ///
-/// @param state `running`, `applied` or `failed`
+/// @param state `running`, `applied`, `failed` or `no-user-data`
 /// @param source of the user-data
 /// @param started the start of the boot, ISO 8601 in UTC
 /// @param finished its end, or null while it runs
 /// @param findings in the user-data, one line each
-/// @param message the reason of a failure, or empty
+/// @param message why the run was cut short, or empty; `status` adds the problems of single steps and units
 /// @param member the name of the member that this machine runs, or null
 /// @param discovery the URL at which the member registers, or null
+/// @param run null in the reports of earlier releases
 record BootReport(
         String state,
         String source,
@@ -32,7 +35,15 @@ record BootReport(
         List<StepReport> steps,
         String message,
         @Nullable String member,
-        @Nullable String discovery) {
+        @Nullable String discovery,
+        @Nullable Run run) {
+    /// The processes of a run.
+    ///
+    /// @param pid of the agent
+    /// @param scripts the units that run scripts of the user-data
+    record Run(long pid, List<String> scripts) {}
+
+    static final String NO_USER_DATA = "no-user-data";
     static final String RUNNING = "running";
     static final String APPLIED = "applied";
     static final String FAILED = "failed";
@@ -51,7 +62,17 @@ record BootReport(
 
     /// The report of a boot that has just started.
     static BootReport running(InstantSource clock) {
-        return new BootReport(RUNNING, "", now(clock), null, List.of(), List.of(), "", null, null);
+        return new BootReport(
+                RUNNING,
+                "",
+                now(clock),
+                null,
+                List.of(),
+                List.of(),
+                "",
+                null,
+                null,
+                new Run(ProcessHandle.current().pid(), List.of()));
     }
 
     private static String now(InstantSource clock) {
@@ -60,7 +81,7 @@ record BootReport(
 
     /// The same report after a failure before the first step.
     BootReport failed(String why, InstantSource clock) {
-        return new BootReport(FAILED, source, started, now(clock), findings, steps, why, member, discovery);
+        return new BootReport(FAILED, source, started, now(clock), findings, steps, why, member, discovery, run);
     }
 
     /// The same report with the findings and the member of the plan.
@@ -72,22 +93,71 @@ record BootReport(
         String name = runs.map(Plan.Member::name).orElse(null);
         String registry =
                 runs.flatMap(planned -> planned.options().get("discovery")).orElse(null);
-        return new BootReport(RUNNING, request.source(), started, null, lines, steps, message, name, registry);
+        List<String> scripts = plan.steps().stream()
+                .filter(Step.RunScript.class::isInstance)
+                .map(Step.RunScript.class::cast)
+                .map(step -> StoredScript.in("", step.script()).unit())
+                .toList();
+        return new BootReport(
+                RUNNING,
+                request.source(),
+                started,
+                null,
+                lines,
+                steps,
+                message,
+                name,
+                registry,
+                new Run(ProcessHandle.current().pid(), scripts));
     }
 
     /// The report at the end of the boot.
-    BootReport completed(PlanRun run, Optional<String> userDataError, InstantSource clock) {
-        String why = run.failure().or(() -> userDataError).orElse("");
+    BootReport completed(PlanRun result, Optional<String> userDataError, InstantSource clock) {
+        return withState(state, result.failure().or(() -> userDataError).orElse(""))
+                .withResults(result.steps(), clock);
+    }
+
+    /// The same report with these steps, and the state that follows from them.
+    BootReport withResults(List<StepReport> results, InstantSource clock) {
+        boolean unfinished = results.stream().anyMatch(StepReport::unfinished);
+        boolean failed = !message.isEmpty() || results.stream().anyMatch(StepReport::unsuccessful);
         return new BootReport(
-                why.isEmpty() ? APPLIED : FAILED,
+                failed ? FAILED : unfinished ? RUNNING : APPLIED,
                 source,
                 started,
-                now(clock),
+                unfinished ? null : now(clock),
                 findings,
-                run.steps(),
-                why,
+                results,
+                message,
                 member,
-                discovery);
+                discovery,
+                run);
+    }
+
+    BootReport withState(String newState, String why) {
+        return new BootReport(newState, source, started, finished, findings, steps, why, member, discovery, run);
+    }
+
+    boolean hasAppliedAnything() {
+        return state.equals(APPLIED)
+                || steps.stream()
+                        .anyMatch(step -> step.is(StepReport.Result.DONE) || step.is(StepReport.Result.UNCHANGED));
+    }
+
+    /// The unit that completes the unfinished steps. A later run of the same source replaces it.
+    String backgroundUnit() {
+        return "muster-units-%08x.service".formatted(source.hashCode());
+    }
+
+    /// Fails the command when anything was not applied, unless failures are ignored.
+    void requireSuccess(SourceOptions how) throws CommandFailed {
+        if (state.equals(FAILED) && !how.ignoresFailure()) {
+            throw new CommandFailed(steps.stream()
+                    .filter(StepReport::unsuccessful)
+                    .map(StepReport::problem)
+                    .findFirst()
+                    .orElse(message));
+        }
     }
 
     String json() {
@@ -107,9 +177,7 @@ record BootReport(
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("%-10s %s, %s".formatted(state, source.isEmpty() ? "no source" : "from " + source, when()));
-        if (!message.isEmpty()) {
-            lines.add("because    " + message);
-        }
+        message.lines().forEach(line -> lines.add("because    " + line));
         lines.addAll(findings);
         steps.forEach(step -> lines.add(step.toString()));
         return lines;

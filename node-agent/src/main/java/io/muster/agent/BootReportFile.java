@@ -14,6 +14,31 @@ import java.util.Optional;
 record BootReportFile(Root root, String workspace) {
     private static final String CURRENT = "/run/muster/boot-report.json";
 
+    /// Lets muster-boot-late.service run although there is a report.
+    private static final String AWAITS_USER_DATA = "/run/muster/no-user-data";
+
+    void setAwaitsUserData(boolean awaits) throws IOException {
+        if (awaits) {
+            root.writeSecret(AWAITS_USER_DATA, Bytes.of(""));
+        } else {
+            root.delete(AWAITS_USER_DATA);
+        }
+    }
+
+    boolean awaitsUserData() throws IOException {
+        return root.read(AWAITS_USER_DATA).isPresent();
+    }
+
+    /// The last report, possibly of an earlier boot. A damaged one counts as missing.
+    Optional<BootReport> last() throws IOException {
+        Optional<String> text = root.read(workspace + "/boot-report.json");
+        try {
+            return text.isEmpty() ? Optional.empty() : Optional.of(BootReport.parse(text.get()));
+        } catch (JsonProcessingException e) {
+            return Optional.empty();
+        }
+    }
+
     void save(BootReport report) throws IOException {
         Bytes json = Bytes.of(report.json());
         root.writeSecret(CURRENT, json);

@@ -8,6 +8,7 @@ import io.muster.cloudconfig.CloudConfig;
 import io.muster.cloudconfig.CloudConfigParser;
 import io.muster.cloudconfig.CloudConfigParser.Parsed;
 import io.muster.cloudconfig.CloudConfigParser.PartialConfig;
+import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.TokenPlaceholder;
@@ -15,9 +16,12 @@ import io.muster.cloudconfig.plan.MachineState;
 import io.muster.cloudconfig.plan.NetworkSetup;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Planner;
+import io.muster.cloudconfig.plan.Step;
 import io.muster.cloudconfig.report.Finding;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +35,18 @@ import org.jspecify.annotations.Nullable;
 /// @param source the name of the datasource
 /// @param data with the token filled in
 /// @param config the settings to apply, including those of the platform
+/// @param preparation steps that precede those of the user-data
 /// @param findings in the user-data
 /// @param userDataError the error in the user-data, or empty
 /// @param obstacle the reason why only accounts and keys may be made, as far as it is known before the machine
 ///     is inspected
 record BootRequest(
         String source,
+        Scope scope,
         UserData data,
         CloudConfig config,
         Addresses addresses,
+        List<Step> preparation,
         NetworkSetup network,
         MachineOptions options,
         List<Finding> findings,
@@ -52,25 +59,42 @@ record BootRequest(
     ///
     /// @throws CommandFailed when nothing may be applied
     static BootRequest read(Datasource source, MachineOptions options, SourceOptions how, PrintWriter err)
-            throws CommandFailed, InterruptedException {
-        @Nullable NetconfFormat format = how.netconf();
+            throws CommandFailed, IOException, InterruptedException {
+        return read(new BootSource.Choice(source, how.scopeOf(source)), Optional.empty(), options, how, err);
+    }
+
+    /// Reads a chosen source.
+    ///
+    /// @param detection present when the request is for the running system
+    static BootRequest read(
+            BootSource.Choice choice,
+            Optional<AddressDetection> detection,
+            MachineOptions options,
+            SourceOptions how,
+            PrintWriter err)
+            throws CommandFailed, IOException, InterruptedException {
+        Datasource source = choice.source();
+        Scope scope = choice.scope();
+        @Nullable NetconfFormat format = scope == Scope.ALL ? how.netconf() : null;
         FetchResult fetched = FetchResult.from(source);
-        Metadata metadata = fetched.metadata();
-        Addresses addresses = options.addresses(metadata.addresses());
+        Metadata metadata = scope == Scope.ALL ? fetched.metadata() : Metadata.NONE;
         UserData data = options.fillToken(fetched.data(), source.name());
-        Parsed parsed = data instanceof UserData.Document document
-                ? CloudConfigParser.parse(document.text(), addresses)
-                : new Parsed(CloudConfig.EMPTY, data.report());
+        Addresses platform = fetched.metadata().addresses();
+        AddressDetection.Detected detected = detection.isPresent()
+                ? detection.get().complete(data, options.addresses(platform, Map.of()), System.getenv(), err)
+                : new AddressDetection.Detected(options.addresses(platform, System.getenv()), List.of());
+        Addresses addresses = detected.addresses();
+        Parsed parsed = CloudConfigParser.parse(data, scope, addresses);
         parsed.report().lines(source.name()).forEach(err::println);
         Optional<String> userDataError = fetched.userDataError();
         if (data instanceof UserData.Nothing && userDataError.isEmpty()) {
-            err.println(source.name() + " has no user-data for this machine");
+            err.println(source.name()
+                    + (scope == Scope.ALL ? " has no user-data for this machine" : " has no coreos section"));
         }
         CloudConfig config = parsed.config();
         if (parsed.report().hasErrors()) {
-            PartialConfig partial = how.isLenient() && data instanceof UserData.Document document
-                    ? CloudConfigParser.parseLeniently(document.text(), addresses)
-                    : PartialConfig.NOTHING;
+            PartialConfig partial =
+                    how.isLenient() ? CloudConfigParser.parseLeniently(data, scope, addresses) : PartialConfig.NOTHING;
             config = partial.config();
             userDataError = Optional.of(verdict(source, metadata, partial));
         }
@@ -86,9 +110,15 @@ record BootRequest(
         }
         return new BootRequest(
                 source.name(),
+                scope,
                 data,
-                merge(config, metadata, userDataError.isPresent() ? null : options.hostname(), err),
+                merge(
+                        config,
+                        metadata,
+                        userDataError.isPresent() || scope == Scope.COREOS ? null : options.hostname(),
+                        err),
                 addresses,
+                detected.steps(),
                 network,
                 options,
                 parsed.report().findings(),
@@ -141,7 +171,7 @@ record BootRequest(
 
     /// Fails the command when the user-data still has the placeholder of a token.
     BootRequest requireToken() throws CommandFailed {
-        if (data instanceof UserData.Document document && TokenPlaceholder.isIn(document.text())) {
+        if (data.documents().stream().anyMatch(TokenPlaceholder::isIn)) {
             throw new CommandFailed("user-data %s has the placeholder %s; fill it in with --discovery URL"
                     .formatted(source, TokenPlaceholder.TEXT));
         }
@@ -167,20 +197,32 @@ record BootRequest(
     Plan plan(MachineState state) {
         String hostname = options.hostname();
         MachineState named = hostname == null ? state : state.withMemberName(hostname);
-        return switch (data) {
-            case UserData.Ignition ignition -> Plan.NOTHING;
-            case UserData.Script script ->
-                whole(named)
-                        .then(
-                                Planner.run(script, addresses),
-                                "script=%d bytes".formatted(script.text().size()));
-            case UserData.Document _, UserData.Nothing _, UserData.Unrecognised _ when nothingToApply() -> Plan.NOTHING;
-            case UserData.Document _, UserData.Nothing _, UserData.Unrecognised _ -> whole(named);
-        };
+        if (data instanceof UserData.Ignition || nothingToApply() || isAllForCloudInit()) {
+            return Plan.NOTHING;
+        }
+        Plan plan = Planner.plan(config, named, addresses, options.keyName(), network)
+                .after(preparation);
+        if (data.scripts().isEmpty() || scope == Scope.COREOS || userDataError.isPresent()) {
+            return plan;
+        }
+        String summary = "script=%d bytes"
+                .formatted(data.scripts().stream()
+                        .mapToInt(script -> script.text().size())
+                        .sum());
+        return plan.then(
+                Planner.run(data.scripts(), addresses),
+                data.documents().isEmpty() ? summary : plan.summary() + " " + summary);
     }
 
-    private Plan whole(MachineState state) {
-        return Planner.plan(config, state, addresses, options.keyName(), network);
+    /// Whether the user-data is usable and says which services the machine runs.
+    boolean describesServices() {
+        return userDataError.isEmpty()
+                && obstacle.isEmpty()
+                && (!config.options().isEmpty() || !config.units().isEmpty());
+    }
+
+    boolean isAllForCloudInit() {
+        return scope == Scope.COREOS && config.equals(CloudConfig.EMPTY);
     }
 
     /// Whether there is nothing to apply: the user-data has errors and the platform has no settings.

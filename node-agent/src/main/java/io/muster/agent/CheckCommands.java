@@ -16,6 +16,7 @@ final class CheckCommands {
             Commands that only check user-data:
               validate [OPTIONS] FILE...  check user-data; - is standard input
                 --format=text|json|sarif  the format of the findings
+                --scope=all|coreos        coreos leaves all other keys to cloud-init
                 --strict                  exit with 2 when there are warnings
                 --private-ipv4=IP, --public-ipv4=IP, --private-ipv6=IP, --public-ipv6=IP
                                           the machine's addresses; reports missing ones

@@ -3,7 +3,7 @@ package io.muster.agent;
 import io.muster.agent.datasource.Datasource;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.report.Finding;
-import io.muster.cloudconfig.report.Report;
+import io.muster.cloudconfig.report.FindingCode;
 import io.muster.keyspace.server.process.GoFlag;
 import io.muster.keyspace.server.process.ProductVersion;
 import java.io.IOException;
@@ -77,7 +77,8 @@ final class CoreosCloudinit {
         return 0;
     }
 
-    private BootRequest read(MachineOptions options, SourceOptions sources) throws CommandFailed, InterruptedException {
+    private BootRequest read(MachineOptions options, SourceOptions sources)
+            throws CommandFailed, IOException, InterruptedException {
         BootRequest request = BootRequest.read(sources.unattended().choose(null), options, sources, err);
         if (request.data() instanceof UserData.Ignition) {
             out.println("Detected an Ignition config. Exiting...");
@@ -90,9 +91,14 @@ final class CoreosCloudinit {
         if (fetched.userDataError().isPresent()) {
             throw new CommandFailed(fetched.userDataError().get());
         }
-        Report report = fetched.data().report();
-        report.findings().forEach(this::print);
-        return report.findings().isEmpty() ? 0 : 1;
+        // coreos-cloudinit accepts Ignition configs and units that the machine may lack
+        List<Finding> findings = fetched.data() instanceof UserData.Ignition
+                ? List.of()
+                : fetched.data().report().findings().stream()
+                        .filter(finding -> finding.code() != FindingCode.MISSING_UNIT)
+                        .toList();
+        findings.forEach(this::print);
+        return findings.isEmpty() ? 0 : 1;
     }
 
     /// Prints a finding like coreos-cloudinit: the time, then its own words where it has a message.

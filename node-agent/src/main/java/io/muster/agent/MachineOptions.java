@@ -3,6 +3,8 @@ package io.muster.agent;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.TokenPlaceholder;
+import java.util.HashMap;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
@@ -60,37 +62,27 @@ final class MachineOptions {
     }
 
     /// The addresses from the command line, else from the platform, else from the environment.
-    Addresses addresses(Addresses platform) {
-        return new Addresses(
-                first(publicIpv4, platform.publicIpv4(), "COREOS_PUBLIC_IPV4"),
-                first(privateIpv4, platform.privateIpv4(), "COREOS_PRIVATE_IPV4"),
-                first(publicIpv6, platform.publicIpv6(), "COREOS_PUBLIC_IPV6"),
-                first(privateIpv6, platform.privateIpv6(), "COREOS_PRIVATE_IPV6"));
-    }
-
-    private static @Nullable String first(@Nullable String given, @Nullable String platform, String variable) {
-        if (given != null) {
-            return given;
-        }
-        String known = platform == null ? System.getenv(variable) : platform;
-        return known == null || known.isEmpty() ? null : known;
+    Addresses addresses(Addresses platform, Map<String, String> environment) {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.putAll(platform.environment());
+        variables.values().removeIf(String::isEmpty);
+        variables.putAll(new Addresses(publicIpv4, privateIpv4, publicIpv6, privateIpv6).environment());
+        return Addresses.of(variables);
     }
 
     /// Fills in the token from the command line.
     ///
     /// @param source of the data, for the message
     UserData fillToken(UserData data, String source) throws CommandFailed {
-        if (!(data instanceof UserData.Document document)) {
+        if (discovery == null || data.documents().isEmpty()) {
             return data;
         }
-        if (discovery == null) {
-            return document;
-        }
-        if (!TokenPlaceholder.isIn(document.text())) {
+        if (data.documents().stream().noneMatch(TokenPlaceholder::isIn)) {
             throw new CommandFailed("user-data %s has no %s to fill in; omit --discovery and --token"
                     .formatted(source, TokenPlaceholder.TEXT));
         }
-        return new UserData.Document(TokenPlaceholder.fill(document.text(), filling(discovery)));
+        String filling = filling(discovery);
+        return data.mapDocuments(text -> TokenPlaceholder.fill(text, filling));
     }
 
     private static String filling(Discovery discovery) throws CommandFailed {

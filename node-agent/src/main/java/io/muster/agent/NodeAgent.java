@@ -27,6 +27,7 @@ import picocli.CommandLine.ParameterException;
             BootCommand.class,
             StatusCommand.class,
             ReportCommand.class,
+            ResumeCommand.class,
             UpCommand.class
         })
 public final class NodeAgent {

@@ -41,7 +41,7 @@ final class PlanCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        BootRequest request = userData.read();
+        BootRequest request = root == null ? userData.readForThisSystem() : userData.read();
         DryRunRoot disk = DryRunRoot.below(root == null ? Path.of("/") : root);
         RootMachine files = new RootMachine(disk);
         Machine machine = root == null ? new SystemdMachine(files, new ProcessRunner(false)) : files;
@@ -57,8 +57,8 @@ final class PlanCommand implements Callable<Integer> {
                 change.diff().forEach(line -> out.println("    " + line));
             }
         });
-        if (run.failure().isPresent()) {
-            throw new CommandFailed("the plan would fail: " + run.failure().get());
+        if (run.firstFailure().isPresent()) {
+            throw new CommandFailed("the plan would fail: " + run.firstFailure().get());
         }
         request.requireSound(userData.sources());
         return 0;

@@ -67,13 +67,25 @@ record PlanRun(List<StepReport> steps, Optional<String> failure) {
     }
 
     private static boolean givesAccess(Step step) {
-        return step instanceof Step.AddUser || step instanceof Step.SetPassword || step instanceof Step.AuthorizeKeys;
+        return step instanceof Step.AddUser
+                || step instanceof Step.SetPassword
+                || step instanceof Step.AuthorizeKeys
+                || step instanceof Step.ImportKeys
+                || step instanceof Step.GrantSudo;
     }
 
-    /// Fails the command when the run ended early.
+    /// Why the run ended early, or else the first step that was impossible.
+    Optional<String> firstFailure() {
+        return failure.or(() -> steps.stream()
+                .filter(step -> step.is(StepReport.Result.FAILED))
+                .map(StepReport::problem)
+                .findFirst());
+    }
+
+    /// Fails the command when a step was impossible.
     void requireSuccess() throws CommandFailed {
-        if (failure.isPresent()) {
-            throw new CommandFailed(failure.get() + "; the steps above are not undone");
+        if (firstFailure().isPresent()) {
+            throw new CommandFailed(firstFailure().get() + "; the steps above are not undone");
         }
     }
 }

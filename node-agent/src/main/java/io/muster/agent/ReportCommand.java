@@ -1,6 +1,5 @@
 package io.muster.agent;
 
-import io.muster.agent.machine.Root;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +18,8 @@ import picocli.CommandLine.Spec;
                 + " has registered. The exit code is always 0, so that no unit fails with it.",
         mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
+
     @Option(
             names = "--patience",
             paramLabel = "SECONDS",
@@ -37,13 +38,29 @@ final class ReportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Optional<BootReport> report = new BootReportFile(Root.at(root), TargetSystem.LIVE.workspace()).current();
+        long deadline = System.nanoTime() + Duration.ofSeconds(patience).toNanos();
+        BootStatus status = BootStatus.below(root);
+        Optional<BootReport> report = status.current();
         if (report.isEmpty()) {
             say("there is no report of this boot, so none is sent");
             return 0;
         }
-        say(DiscoveryPage.publish(report.get(), page.withSteps(), Duration.ofSeconds(patience)));
+        BootReport sent = publish(report.get());
+        // the member becomes ready only with its peers, which can take any time
+        while (status.live()
+                && sent.discovery() != null
+                && !sent.state().equals(BootReport.APPLIED)
+                && (sent.finished() == null || System.nanoTime() < deadline)) {
+            Thread.sleep(POLL_INTERVAL);
+            BootReport now = status.current().orElse(sent);
+            sent = now.outcome().equals(sent.outcome()) ? now : publish(now);
+        }
         return 0;
+    }
+
+    private BootReport publish(BootReport report) throws InterruptedException {
+        say(DiscoveryPage.publish(report, page.withSteps(), Duration.ofSeconds(patience)));
+        return report;
     }
 
     private void say(String line) {

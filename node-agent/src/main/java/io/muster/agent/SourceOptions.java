@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import io.muster.agent.datasource.AzureMetadata;
+import io.muster.agent.datasource.CloudInit;
 import io.muster.agent.datasource.CloudSigma;
 import io.muster.agent.datasource.ConfigDrive;
 import io.muster.agent.datasource.Datasource;
@@ -18,10 +19,12 @@ import io.muster.agent.datasource.SerialPort;
 import io.muster.agent.datasource.UrlSource;
 import io.muster.agent.datasource.Waagent;
 import io.muster.agent.netconf.NetconfFormat;
+import io.muster.cloudconfig.Scope;
 import io.muster.keyspace.server.webclient.ProxyRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -47,7 +50,20 @@ final class SourceOptions {
             description = "apply accounts, keys and network units of a document with errors, as boot does")
     private boolean lenient;
 
+    @Option(
+            names = "--scope",
+            paramLabel = "all|coreos",
+            description = "apply all user-data, or only its coreos section (the default for cloud-init's user-data)")
+    private @Nullable Scope scope;
+
     private boolean unattended;
+
+    @Option(names = "--from-cloud-init", description = "the user-data and addresses that cloud-init has stored")
+    void cloudInit(boolean wanted) {
+        if (wanted) {
+            sources.add(new CloudInit(Path.of("/")));
+        }
+    }
 
     @Option(names = "--from-file", paramLabel = "FILE", description = "user-data in a file")
     void file(Path file) {
@@ -131,30 +147,22 @@ final class SourceOptions {
         ignoresFailure = ignore;
     }
 
-    /// Uses the default datasources of a CoreOS machine: the first one with data. They exist when a machine
-    /// boots or never, so this method does not wait.
-    ///
-    /// @return false when none of them exists
-    boolean useDefaults() throws InterruptedException {
-        List<Datasource> usual = List.of(
-                new ConfigDrive(Path.of("/media/configdrive")),
-                new ConfigDrive(Path.of("/media/configvirtfs")),
-                Guestinfo.ofFile(Path.of("/media/ovfenv/ovf-env.xml"), http),
-                new ProcCmdline(ProcCmdline.LINUX, http),
-                new FileSource(Path.of("/var/lib/coreos-vagrant/vagrantfile-user-data")),
-                new FileSource(Path.of("/var/lib/coreos-install/user_data")));
-        List<Datasource> there = new ArrayList<>();
-        for (Datasource source : usual) {
-            if (source.isAvailable()) {
-                there.add(source);
-                if (!source.isEmpty()) {
-                    sources.add(source);
-                    return true;
-                }
-            }
-        }
-        there.stream().findFirst().ifPresent(sources::add);
-        return !there.isEmpty();
+    /// The places in which a platform leaves user-data for a CoreOS machine.
+    List<Datasource> platformDefaults(Path root) {
+        return List.of(
+                new ConfigDrive(root.resolve("media/configdrive")),
+                new ConfigDrive(root.resolve("media/configvirtfs")),
+                Guestinfo.ofFile(root.resolve("media/ovfenv/ovf-env.xml"), http),
+                new ProcCmdline(root.resolve("proc/cmdline"), http));
+    }
+
+    /// The scope on the command line.
+    Optional<Scope> scope() {
+        return Optional.ofNullable(scope);
+    }
+
+    Scope scopeOf(Datasource source) {
+        return scope().orElse(source instanceof CloudInit ? Scope.COREOS : Scope.ALL);
     }
 
     boolean isEmpty() {

@@ -1,30 +1,42 @@
 package io.muster.agent;
 
-import io.muster.agent.machine.Root;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /// `node-agent status`
 @Command(
         name = "status",
         description =
-                "Print the report of this boot. Exit code 0 when everything was applied, 1 when it failed, 3 when there"
-                        + " is no report yet.",
+                "Print the report of this boot and check its units. Exit code 0 when the machine is in the requested"
+                        + " state, 1 when something has failed, 3 while units are starting or without user-data.",
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     private static final int NOT_YET = 3;
-    private static final long PAUSE_MILLIS = 100;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    /// Time for an agent that was started just before this command to save its first report.
+    private static final Duration GRACE = Duration.ofSeconds(5);
 
-    @Option(names = "--wait", description = "wait until the boot has ended")
+    @Option(names = "--wait", description = "wait until the machine is in the requested state, or a step fails")
     private boolean wait;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            defaultValue = "600",
+            description = "the limit of --wait (${DEFAULT-VALUE})")
+    private int timeout;
 
     @Option(names = "--json", description = "print the report as JSON")
     private boolean json;
@@ -38,13 +50,13 @@ final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
         PrintWriter out = spec.commandLine().getOut();
-        BootReportFile file = new BootReportFile(Root.at(root), TargetSystem.LIVE.workspace());
+        if (timeout < 0) {
+            throw new ParameterException(
+                    spec.commandLine(), "--timeout %d is negative; give a number of seconds".formatted(timeout));
+        }
+        BootStatus status = BootStatus.below(root);
         try {
-            Optional<BootReport> report = file.current();
-            while (wait && (report.isEmpty() || report.get().state().equals(BootReport.RUNNING))) {
-                Thread.sleep(PAUSE_MILLIS);
-                report = file.current();
-            }
+            Optional<BootReport> report = wait ? await(status) : status.current();
             if (report.isEmpty()) {
                 out.println("there is no report of this boot yet");
                 return NOT_YET;
@@ -56,11 +68,31 @@ final class StatusCommand implements Callable<Integer> {
             }
             return switch (report.get().state()) {
                 case BootReport.APPLIED -> 0;
-                case BootReport.RUNNING -> NOT_YET;
+                case BootReport.RUNNING, BootReport.NO_USER_DATA -> NOT_YET;
                 default -> 1;
             };
         } catch (AccessDeniedException e) {
             throw new CommandFailed("only root can read the report; use sudo", e);
+        }
+    }
+
+    private Optional<BootReport> await(BootStatus status) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        Set<String> printed = new HashSet<>();
+        while (true) {
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+            boolean expected = elapsed.compareTo(GRACE) < 0 || status.expectsReport();
+            Optional<BootReport> report = status.current();
+            boolean running = report.map(found -> found.state().equals(BootReport.RUNNING))
+                    .orElse(expected);
+            if (!running || elapsed.toSeconds() >= timeout) {
+                return report;
+            }
+            report.stream()
+                    .flatMap(found -> found.message().lines())
+                    .filter(printed::add)
+                    .forEach(line -> spec.commandLine().getErr().println("waiting: " + line));
+            Thread.sleep(POLL_INTERVAL);
         }
     }
 }

@@ -2,6 +2,8 @@ package io.muster.agent;
 
 import io.muster.agent.machine.StepResult;
 import io.muster.cloudconfig.plan.Step;
+import io.muster.cloudconfig.schema.UnitCommand;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// A step of a plan and its result.
@@ -17,6 +19,8 @@ record StepReport(String result, String step, String reason, String detail) {
         REFUSED("refused", "refused"),
         JOB_FAILED("unheeded", "job failed"),
         FAILED("failed", "failed"),
+        PENDING("pending", "pending"),
+        QUEUED("queued", "queued"),
         NOT_REACHED("not reached", "not reached");
 
         private final String key;
@@ -45,11 +49,43 @@ record StepReport(String result, String step, String reason, String detail) {
             case StepResult.Skipped skipped -> of(step, Result.SKIPPED, skipped.why());
             case StepResult.Refused refused -> of(step, Result.REFUSED, refused.why());
             case StepResult.JobFailed jobFailed -> of(step, Result.JOB_FAILED, jobFailed.why());
+            case StepResult.Failed failed -> of(step, Result.FAILED, failed.why());
+            case StepResult.Pending _ -> of(step, Result.PENDING, "");
+            case StepResult.Queued _ -> of(step, Result.QUEUED, "");
         };
     }
 
     static StepReport of(Step step, Result result, String detail) {
         return new StepReport(result.key(), step.action(), step.reason(), detail);
+    }
+
+    boolean is(Result expected) {
+        return result.equals(expected.key());
+    }
+
+    boolean unfinished() {
+        return is(Result.PENDING) || is(Result.QUEUED);
+    }
+
+    boolean unsuccessful() {
+        return is(Result.FAILED) || is(Result.JOB_FAILED) || is(Result.REFUSED);
+    }
+
+    String problem() {
+        return "cannot %s: %s".formatted(step, detail);
+    }
+
+    /// The unit command that this step is. It is read from the text, which reports of earlier releases have too.
+    Optional<Step.CommandUnit> unitCommand() {
+        String[] words = step.split(" ", 2);
+        return words.length < 2 || step.equals(new Step.ReloadUnits(reason).action())
+                ? Optional.empty()
+                : UnitCommand.of(words[0]).map(command -> new Step.CommandUnit(words[1], command, reason));
+    }
+
+    /// The unit that this step enables.
+    Optional<String> enabledUnit() {
+        return step.startsWith("enable ") ? Optional.of(step.split(" ", -1)[1]) : Optional.empty();
     }
 
     /// The result in a word for people. A report of another build may have a key that is unknown here.

@@ -1,5 +1,7 @@
 package io.muster.agent;
 
+import io.muster.agent.datasource.KeyServers;
+import io.muster.agent.datasource.RetryPolicy;
 import io.muster.agent.machine.CommandRunner;
 import io.muster.agent.machine.Machine;
 import io.muster.agent.machine.ProcessRunner;
@@ -26,14 +28,24 @@ record TargetSystem(Path root, CommandRunner host, String workspace) {
     /// @throws CommandFailed when the system does not run systemd
     Machine machine() throws CommandFailed, NotDirectoryException {
         Root disk = disk();
-        if (!Files.isDirectory(root.resolve("run/systemd/system"))) {
+        if (!runsSystemd()) {
             throw new CommandFailed(
                     "this system does not run systemd, so nothing was changed;" + " use up, or render to a folder");
         }
-        return new SystemdMachine(new RootMachine(disk, workspace), host);
+        return new KeyImporter(
+                new SystemdMachine(new RootMachine(disk, workspace), host),
+                new KeyServers(System.getenv(), RetryPolicy.ORIGINAL));
     }
 
     Root disk() throws NotDirectoryException {
         return Root.at(root);
+    }
+
+    boolean runsSystemd() {
+        return Files.isDirectory(root.resolve("run/systemd/system"));
+    }
+
+    BootReportFile reports() throws NotDirectoryException {
+        return new BootReportFile(disk(), workspace);
     }
 }

@@ -1,6 +1,9 @@
 package io.muster.agent;
 
+import io.muster.agent.datasource.Datasource;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -22,9 +25,20 @@ final class UserDataOptions {
     private CommandSpec command = CommandSpec.create();
 
     /// Reads the user-data and prints its findings to stderr.
-    BootRequest read() throws CommandFailed, InterruptedException {
+    BootRequest read() throws CommandFailed, IOException, InterruptedException {
         return BootRequest.read(
                 sources.choose(file), machine, sources, command.commandLine().getErr());
+    }
+
+    /// Reads the user-data for the running system, whose addresses can be detected.
+    BootRequest readForThisSystem() throws CommandFailed, IOException, InterruptedException {
+        Datasource source = sources.choose(file);
+        return BootRequest.read(
+                new BootSource.Choice(source, sources.scopeOf(source)),
+                Optional.of(AddressDetection.live()),
+                machine,
+                sources,
+                command.commandLine().getErr());
     }
 
     SourceOptions sources() {

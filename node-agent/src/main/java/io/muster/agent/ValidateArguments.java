@@ -1,5 +1,6 @@
 package io.muster.agent;
 
+import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.report.ReportFormat;
 import java.util.ArrayList;
@@ -18,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 record ValidateArguments(
         List<String> files,
         ReportFormat format,
+        Scope scope,
         boolean strict,
         @Nullable Addresses addresses,
         @Nullable Integer machines,
         boolean online) {
-    private static final List<String> VALUES =
-            List.of("--format", "--private-ipv4", "--public-ipv4", "--private-ipv6", "--public-ipv6", "--machines");
+    private static final List<String> VALUES = List.of(
+            "--format", "--scope", "--private-ipv4", "--public-ipv4", "--private-ipv6", "--public-ipv6", "--machines");
     static final List<String> SWITCHES = List.of("--strict", "--online");
 
     static ValidateArguments read(List<String> args) throws InvalidArguments {
@@ -58,6 +60,7 @@ record ValidateArguments(
         return new ValidateArguments(
                 List.copyOf(files),
                 format(given.getOrDefault("--format", "text")),
+                scope(given.getOrDefault("--scope", "all")),
                 given.containsKey("--strict"),
                 addresses(given),
                 machines(given.get("--machines")),
@@ -95,5 +98,10 @@ record ValidateArguments(
             throw new InvalidArguments("--machines '%s' is not a number from 1 to 99999".formatted(count));
         }
         return Integer.valueOf(count);
+    }
+
+    private static Scope scope(String word) throws InvalidArguments {
+        return Scope.of(word)
+                .orElseThrow(() -> new InvalidArguments("unknown --scope '%s'; use all or coreos".formatted(word)));
     }
 }

@@ -59,14 +59,15 @@ record ValidateCommand(ValidateArguments arguments, PrintWriter out) {
     }
 
     private Report check(UserData data) throws CommandFailed {
-        return data.report(new Deployment(arguments.addresses(), arguments.machines(), tokenSize(data)));
+        return CloudConfigParser.check(
+                data, arguments.scope(), new Deployment(arguments.addresses(), arguments.machines(), tokenSize(data)));
     }
 
     private @Nullable Integer tokenSize(UserData data) throws CommandFailed {
-        if (!arguments.online() || !(data instanceof UserData.Document document)) {
+        if (!arguments.online()) {
             return null;
         }
-        Optional<String> url = CloudConfigParser.discovery(document.text());
+        Optional<String> url = CloudConfigParser.discovery(data);
         return url.isPresent() ? DiscoveryToken.at(url.get()).size() : null;
     }
 

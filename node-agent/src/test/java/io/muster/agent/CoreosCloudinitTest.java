@@ -154,9 +154,11 @@ class CoreosCloudinitTest {
     void ignitionIsLeftToIgnition() throws IOException {
         String file = write("ignition", "{\"ignition\":{\"version\":\"2.0.0\"}}");
 
-        assertEquals(
-                new Agent(0, "Detected an Ignition config. Exiting...\nplan: nothing\n", ""),
-                apply("-from-file", file));
+        Agent agent = apply("-from-file", file);
+
+        assertEquals(0, agent.exitCode());
+        assertEquals("Detected an Ignition config. Exiting...\nplan: nothing\n", agent.output());
+        assertEquals(new Agent(0, "", ""), Agent.cloudinit("-validate", "-from-file", file));
     }
 
     @Test

@@ -82,7 +82,8 @@ class DiscoveryPageTest {
                 STEPS,
                 "",
                 "core-01",
-                token);
+                token,
+                null);
     }
 
     private void serve(HttpExchange exchange) throws IOException {

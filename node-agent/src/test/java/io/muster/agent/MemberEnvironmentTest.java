@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MemberEnvironmentTest {
-    private static final MachineState FACTS = new MachineState("web1", Set.of(), "0123", null, null, Set.of());
+    private static final MachineState FACTS = new MachineState("web1", Set.of(), "0123", null, null, null, Set.of());
 
     @TempDir
     private Path disk;

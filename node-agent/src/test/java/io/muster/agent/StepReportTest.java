@@ -14,7 +14,16 @@ class StepReportTest {
     @Test
     void savedResultsKeepTheirKeys() {
         assertEquals(
-                List.of("done", "unchanged", "left", "refused", "unheeded", "failed", "not reached"),
+                List.of(
+                        "done",
+                        "unchanged",
+                        "left",
+                        "refused",
+                        "unheeded",
+                        "failed",
+                        "pending",
+                        "queued",
+                        "not reached"),
                 Stream.of(StepReport.Result.values())
                         .map(StepReport.Result::key)
                         .toList());

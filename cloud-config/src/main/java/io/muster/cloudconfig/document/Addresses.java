@@ -82,6 +82,15 @@ public record Addresses(
         }
     }
 
+    /// The addresses in variables such as `COREOS_PRIVATE_IPV4`.
+    public static Addresses of(Map<String, String> environment) {
+        return new Addresses(
+                environment.get("COREOS_PUBLIC_IPV4"),
+                environment.get("COREOS_PRIVATE_IPV4"),
+                environment.get("COREOS_PUBLIC_IPV6"),
+                environment.get("COREOS_PRIVATE_IPV6"));
+    }
+
     /// The known addresses as variables of /etc/environment.
     public Map<String, String> environment() {
         Map<String, String> variables = new TreeMap<>();

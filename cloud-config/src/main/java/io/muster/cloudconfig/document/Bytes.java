@@ -23,6 +23,20 @@ public final class Bytes {
         return content.clone();
     }
 
+    /// This text with more lines at its end, unless it has them already.
+    public Bytes withLines(Bytes lines) {
+        String text = new String(toByteArray(), StandardCharsets.ISO_8859_1);
+        String added = new String(lines.toByteArray(), StandardCharsets.ISO_8859_1);
+        if (added.isEmpty() || ("\n" + terminated(text)).contains("\n" + terminated(added))) {
+            return this;
+        }
+        return of((terminated(text) + added).getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    private static String terminated(String text) {
+        return text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
+    }
+
     public int size() {
         return content.length;
     }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// @param memberName the name for a member whose options set none
 /// @param environment the text of /etc/environment, or null
 /// @param updateConf the text of /etc/coreos/update.conf, else of the distribution's, or null
+/// @param hosts the text of /etc/hosts where the system depends on it for localhost, or null
 /// @param maskedUntilReboot names of units that are masked or empty below /run/systemd/system
 public record MachineState(
         String hostname,
@@ -17,6 +18,7 @@ public record MachineState(
         String memberName,
         @Nullable String environment,
         @Nullable String updateConf,
+        @Nullable String hosts,
         Set<String> maskedUntilReboot) {
     public MachineState {
         accounts = Set.copyOf(accounts);
@@ -25,11 +27,11 @@ public record MachineState(
 
     /// The same state with another hostname.
     public MachineState withHostname(String name) {
-        return new MachineState(name, accounts, memberName, environment, updateConf, maskedUntilReboot);
+        return new MachineState(name, accounts, memberName, environment, updateConf, hosts, maskedUntilReboot);
     }
 
     /// The same state with another name for the member.
     public MachineState withMemberName(String name) {
-        return new MachineState(hostname, accounts, name, environment, updateConf, maskedUntilReboot);
+        return new MachineState(hostname, accounts, name, environment, updateConf, hosts, maskedUntilReboot);
     }
 }

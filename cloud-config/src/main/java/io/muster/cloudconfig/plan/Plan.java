@@ -22,9 +22,9 @@ public record Plan(List<Step> steps, Optional<Member> member, String summary) {
         return new Plan(Stream.concat(first.stream(), steps.stream()).toList(), member, summary);
     }
 
-    /// The same plan with one more step at its end.
-    public Plan then(Step last, String newSummary) {
-        return new Plan(Stream.concat(steps.stream(), Stream.of(last)).toList(), member, newSummary);
+    /// The same plan with more steps at its end.
+    public Plan then(List<Step> last, String newSummary) {
+        return new Plan(Stream.concat(steps.stream(), last.stream()).toList(), member, newSummary);
     }
 
     /// One line for each step, with its reason.

@@ -17,8 +17,10 @@ import io.muster.cloudconfig.plan.Step.WriteFile;
 import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,6 +43,7 @@ public final class Planner {
     private final String keyName;
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> accounts;
+    private final Map<String, WriteFile> files = new HashMap<>();
 
     private Planner(MachineState state, Addresses addresses, String keyName) {
         this.accounts = new HashSet<>(state.accounts());
@@ -60,20 +63,28 @@ public final class Planner {
         config.users().forEach(planner::user);
         planner.keys("core", config.authorizedKeys(), "ssh_authorized_keys");
         config.files().forEach(planner::file);
+        planner.steps.addAll(AccessPlan.sudo(config));
         planner.generatedFiles(config);
         planner.environment(config);
         if (!network.files().isEmpty()) {
             planner.steps.add(new RestartNetwork(network, NETWORK));
         }
         planner.steps.addAll(UnitPlan.steps(config, state, network));
+        // last, because the units may have to set up the network
+        planner.steps.addAll(AccessPlan.imports(config));
         Optional<Plan.Member> member = config.member()
                 .map(options -> new Plan.Member(options, options.get("name").orElse(state.memberName())));
         return new Plan(RedundantSteps.removeFrom(planner.steps), member, summary(config, member));
     }
 
-    /// The step that runs a script.
-    public static Step run(UserData.Script script, Addresses addresses) {
-        return new RunScript(script.filled(addresses), "the user-data is a script");
+    /// The steps that run scripts one after the other.
+    public static List<Step> run(List<UserData.Script> scripts, Addresses addresses) {
+        List<Step> steps = new ArrayList<>();
+        for (UserData.Script script : scripts) {
+            steps.add(new RunScript(
+                    script.filled(addresses), steps.size() == scripts.size() - 1, "the user-data is a script"));
+        }
+        return steps;
     }
 
     private void hostname(CloudConfig config) {
@@ -98,7 +109,35 @@ public final class Planner {
     }
 
     private void file(FileEntry file) {
-        steps.add(new WriteFile(file.path(), file.content(), file.mode(), file.owner(), file.documentPath()));
+        WriteFile step = new WriteFile(file.path(), file.content(), file.mode(), file.owner(), file.documentPath());
+        if (file.append()) {
+            WriteFile earlier = files.get(file.path());
+            if (earlier == null) {
+                steps.add(new Step.AppendFile(step));
+                return;
+            }
+            step = new WriteFile(
+                    file.path(),
+                    earlier.content().withLines(file.content()),
+                    earlier.mode(),
+                    earlier.owner(),
+                    file.documentPath());
+        }
+        files.put(file.path(), step);
+        steps.add(step);
+    }
+
+    private String hosts(CloudConfig config, String hostname) {
+        if (state.hosts() == null) {
+            return HostsFile.entry(hostname) + "\n";
+        }
+        Bytes text = Bytes.of(state.hosts());
+        for (FileEntry file : config.files()) {
+            if (file.path().equals("/etc/hosts")) {
+                text = file.append() ? text.withLines(file.content()) : file.content();
+            }
+        }
+        return HostsFile.withHostname(text.toString(), state.hostname(), hostname);
     }
 
     private void generatedFiles(CloudConfig config) {
@@ -114,7 +153,7 @@ public final class Planner {
         }
         if (config.managesEtcHosts()) {
             String name = config.hostname() == null ? state.hostname() : config.hostname();
-            generated("/etc/hosts", "127.0.0.1 " + name + "\n", "manage_etc_hosts");
+            generated("/etc/hosts", hosts(config, name), "manage_etc_hosts");
         }
         ServiceOptions flannel = config.options().get(OptionSection.FLANNEL);
         if (flannel != null && !flannel.values().isEmpty()) {

@@ -26,6 +26,9 @@ final class RedundantSteps {
                 kept.add(new AuthorizeKeys(keys.user(), keys.keyName(), last.keys(), keys.reason()));
                 continue;
             }
+            if (step instanceof Step.AppendFile append && settled.contains(settles(append.file()))) {
+                continue;
+            }
             @Nullable String settles = settles(step);
             if (settles == null || settled.add(settles)) {
                 kept.add(step);
@@ -45,6 +48,7 @@ final class RedundantSteps {
             case AuthorizeKeys keys -> null;
             case Step.SetHostname hostname -> "hostname";
             case Step.AddUser user -> null;
+            case Step.ImportKeys _, Step.GrantSudo _, Step.AppendFile _ -> null;
             case Step.UnmaskUnit unit -> null;
             case Step.EnableUnit unit -> null;
             case Step.RestartNetwork network -> null;

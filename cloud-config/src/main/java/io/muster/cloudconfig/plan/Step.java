@@ -1,6 +1,7 @@
 package io.muster.cloudconfig.plan;
 
 import io.muster.cloudconfig.CloudConfig;
+import io.muster.cloudconfig.KeySource;
 import io.muster.cloudconfig.document.Bytes;
 import io.muster.cloudconfig.schema.UnitCommand;
 import java.util.List;
@@ -56,6 +57,38 @@ public sealed interface Step {
         @Override
         public String action() {
             return "authorize %d key%s for %s as %s".formatted(keys.size(), keys.size() == 1 ? "" : "s", user, keyName);
+        }
+    }
+
+    /// Fetches keys and authorizes them for a user.
+    record ImportKeys(String user, KeySource source, String reason) implements Step {
+        @Override
+        public String action() {
+            return "import keys for %s as %s".formatted(user, source.keyName(user));
+        }
+    }
+
+    /// Lets an administrator use sudo without a password, as on CoreOS.
+    record GrantSudo(String user, String reason) implements Step {
+        @Override
+        public String action() {
+            return "grant passwordless sudo to " + user;
+        }
+    }
+
+    /// Appends content to a file that does not hold it yet.
+    ///
+    /// @param file its mode and owner apply only when the file is new
+    record AppendFile(WriteFile file) implements Step {
+        @Override
+        public String reason() {
+            return file.reason();
+        }
+
+        @Override
+        public String action() {
+            return "append to %s, %d bytes"
+                    .formatted(file.path(), file.content().size());
         }
     }
 
@@ -141,7 +174,9 @@ public sealed interface Step {
     }
 
     /// Runs a script as root.
-    record RunScript(Bytes script, String reason) implements Step {
+    ///
+    /// @param last whether no other script has to wait for it
+    record RunScript(Bytes script, boolean last, String reason) implements Step {
         @Override
         public String action() {
             return "run script, %d bytes".formatted(script.size());

@@ -27,7 +27,7 @@ public enum FindingCode {
     SPECIAL_PERMISSIONS("The mode has a set-uid, set-gid or sticky bit, which coreos-cloudinit ignores."),
     NO_PATH("An entry of write_files has no path."),
     RELATIVE_PATH("The path does not begin with a slash. It is resolved from the root folder."),
-    READ_ONLY_PATH("The path is below /usr, which is read-only."),
+    READ_ONLY_PATH("The path is below /usr and outside /usr/local. It is read-only on CoreOS."),
     REPEATED_PATH("Two entries of write_files have the same path. The last one is used."),
     NO_NAME("A user or unit has no name. It is ignored."),
     UNKNOWN_ACCOUNT("Neither the document nor CoreOS has this user or group. A machine without it applies"
@@ -39,7 +39,8 @@ public enum FindingCode {
     JOINED_LINES("YAML joined the lines of a unit, because its text begins with >. systemd cannot read it."),
     COMMAND_COUNT("A service has no command to start, or more than one. systemd rejects it."),
     ORDERING_CYCLE("Units start after each other in a cycle. systemd skips one of them."),
-    WAITS_FOR_BOOT("A unit waits for the process that starts it. The start is given up after ten minutes."),
+    WAITS_FOR_BOOT(
+            "A unit waits for the process that starts it. coreos-cloudinit hangs; Muster starts it after the boot."),
     CONFLICTING_OPTIONS("The options of a member exclude each other. The member does not start."),
     PORT_CLASH("Two services listen on the same address. The second one does not start."),
     UNSAFE_VALUE("The value breaks its line in the unit file."),
@@ -60,7 +61,10 @@ public enum FindingCode {
     NO_WAY_IN("A password hash or public key is not valid. It is written, but nobody can log in with it."),
     MEMBER_ADDRESS("The server of a member does not accept this address. The member does not start."),
     NOT_STARTED("A member has options, but nothing starts its unit."),
-    HOST_NAME("The hostname is not valid. systemd changes it.");
+    HOST_NAME("The hostname is not valid. systemd changes it."),
+    MIME("The MIME message is malformed, truncated or too large. Nothing is applied."),
+    MISSING_UNIT(
+            "CoreOS had this unit, and Muster does not ship it. Where it is missing, the boot reports it and continues.");
 
     private final String meaning;
 

@@ -31,7 +31,9 @@ public final class FileRules {
             if (file.text("path").isEmpty()) {
                 report.error(file.at(), FindingCode.NO_PATH, "an entry of write_files has no path", "add a path");
             }
-            file.text("path").ifPresent(path -> path(path, written, report));
+            file.text("path")
+                    .ifPresent(
+                            path -> path(path, file.flag(IgnoredFileKeys.APPEND) ? new HashMap<>() : written, report));
             file.text("permissions").ifPresent(mode -> permissions(mode, report));
             content(file, report);
         }
@@ -64,12 +66,13 @@ public final class FileRules {
                     FindingCode.NO_PATH,
                     "path %s is the root folder".formatted(Quoted.of(text.value())),
                     "name a file");
-        } else if (path.equals("/usr") || path.startsWith("/usr/")) {
+        } else if (path.equals("/usr") || (path.startsWith("/usr/") && !path.startsWith("/usr/local/"))) {
             report.error(
                     text.at(),
                     FindingCode.READ_ONLY_PATH,
-                    "path %s is under /usr, which is read-only".formatted(Quoted.of(text.value())),
-                    "use /opt or /etc",
+                    "path %s is under /usr, which belongs to the system and is read-only on CoreOS"
+                            .formatted(Quoted.of(text.value())),
+                    "use /usr/local, /opt or /etc",
                     "file cannot be written to a read-only filesystem");
         }
         if (!text.value().startsWith("/")) {

@@ -1,6 +1,7 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.YamlNode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,20 +12,21 @@ public final class IgnitionKeys {
 
     private IgnitionKeys() {}
 
-    /// The first key that only a document for Ignition has.
+    /// A key that only a document for Ignition has: Butane's `variant`, or else the first.
     public static Optional<YamlNode.Entry> find(YamlNode document) {
         return document instanceof YamlNode.Mapping mapping
                 ? mapping.entries().stream()
                         .filter(entry -> KEYS.contains(entry.key()))
                         .filter(entry -> entry.value() instanceof YamlNode.Mapping
                                 || entry.key().equals("variant"))
-                        .findFirst()
+                        .min(Comparator.comparing(entry -> !entry.key().equals("variant")))
                 : Optional.empty();
     }
 
     /// The finding for such a document.
     public static String sentence(YamlNode.Entry key) {
-        return "%s makes this a Container Linux Config, which is for Ignition".formatted(key.key());
+        return "%s makes this a %s, which is for Ignition"
+                .formatted(key.key(), key.key().equals("variant") ? "Butane config" : "Container Linux Config");
     }
 
     public static final String REMEDY =

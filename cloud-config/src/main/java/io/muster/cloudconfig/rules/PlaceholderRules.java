@@ -47,6 +47,19 @@ public final class PlaceholderRules {
         });
     }
 
+    /// Reports placeholders in the keys that cloud-init applies.
+    public static void checkOutsideCoreos(String text, KeyPositions positions, Report.Builder report) {
+        Addresses.forEachPlaceholder(text, (placeholder, line, at) -> {
+            if (!positions.in(at).startsWith(" in coreos")) {
+                report.warning(
+                        at,
+                        FindingCode.ADDRESS_PLACEHOLDER,
+                        "cloud-init does not fill in %s%s".formatted(placeholder.group(), positions.in(at)),
+                        "use it under coreos, or use a Jinja template");
+            }
+        });
+    }
+
     /// Reports unknown placeholders in the values of options, where no other program fills them in. Passwords
     /// are skipped, because they may hold any character.
     public static void check(Value.Section options, Report.Builder report) {

@@ -22,6 +22,7 @@ public final class Rules {
             MemberStartRules.check(document, coreos, report);
             OrderingRules.check(coreos.sections("units"), report);
             PortRules.check(coreos, report);
+            MissingUnitRules.check(document, coreos.sections("units"), report);
             coreos.section("update").ifPresent(update -> PlaceholderRules.check(update, report));
             for (OptionSection section : OptionSection.values()) {
                 coreos.section(section.key()).ifPresent(options -> options(section, options, deployment, report));

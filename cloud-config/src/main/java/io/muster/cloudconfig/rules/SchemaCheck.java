@@ -109,6 +109,9 @@ public final class SchemaCheck {
             value(entry.value(), key.shape(), shown(path, entry.key()), entry.at())
                     .ifPresent(value -> values.merge(name, value, Value::joined));
         }
+        if (IgnoredFileKeys.isFileEntry(path) && IgnoredFileKeys.mustKeepContent(mapping, values.keySet())) {
+            values.put(IgnoredFileKeys.APPEND, new Value.Flag(mapping.at(), true));
+        }
         return new Value.Section(mapping.at(), values);
     }
 
@@ -123,6 +126,7 @@ public final class SchemaCheck {
                 ? ""
                 : Typo.inKey(entry.key())
                         .map(Typo::text)
+                        .or(() -> ForeignKeys.remedy(entry, path))
                         .or(() -> guess(shape, entry.key()).map(near -> "did you mean " + near + "?"))
                         .orElse("it is ignored");
         report.warning(

@@ -23,7 +23,7 @@ public final class Schema {
     public static final KeyType.Section DOCUMENT = KeyType.Section.of(List.of(
             text("hostname", "the machine's name"),
             texts("ssh_authorized_keys", "public keys that may log in as the user core"),
-            choice("manage_etc_hosts", "writes /etc/hosts with the machine's name for 127.0.0.1", List.of("localhost")),
+            choice("manage_etc_hosts", "maps the machine's name to 127.0.0.1 in /etc/hosts", List.of("localhost")),
             users(),
             writeFiles(),
             new SchemaKey("coreos", COREOS, "settings of CoreOS: units, services and updates", null)));

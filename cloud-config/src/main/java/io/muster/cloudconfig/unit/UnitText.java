@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 /// The text of a unit file or drop-in. Comments and continued lines are read like systemd reads them.
 public final class UnitText {
     /// The line that YAML produces when a text begins with `>` instead of `|`.
-    private static final Pattern JOINED = Pattern.compile("(?m)^\\[[A-Za-z0-9]++][ \\t]++[^ \\t]");
+    private static final Pattern JOINED = Pattern.compile("(?m)^\\[[A-Za-z0-9]++][ \\t]++\\S");
 
     private UnitText() {}
 

@@ -48,6 +48,13 @@ final class Accounts {
         return CoreosAccounts.user(user).isPresent() || users.find(user).isPresent();
     }
 
+    boolean isInGroup(String user, String group) throws IOException, StepFailed {
+        Optional<Line> line = groups.find(group);
+        return line.isPresent()
+                && (line.get().number(2) == ownership(user).gid()
+                        || List.of(line.get().fields().get(3).split(",", -1)).contains(user));
+    }
+
     Optional<String> home(String user) throws IOException {
         return users.find(user).map(line -> line.fields().get(5)).or(() -> CoreosAccounts.user(user)
                 .map(CoreosAccounts.User::home));

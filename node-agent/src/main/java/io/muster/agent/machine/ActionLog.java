@@ -60,6 +60,9 @@ public record ActionLog(Machine machine, Path file) implements Machine {
                         action("command", "unit", "systemd-networkd.service", "command", "restart");
                     case Step.RunScript script -> action("run-script");
                     case Step.SetPassword _,
+                            Step.ImportKeys _,
+                            Step.GrantSudo _,
+                            Step.AppendFile _,
                             Step.WriteFile _,
                             Step.PlaceUnit _,
                             Step.PlaceDropIn _,

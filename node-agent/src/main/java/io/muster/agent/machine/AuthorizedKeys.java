@@ -23,8 +23,8 @@ final class AuthorizedKeys {
         this.accounts = accounts;
     }
 
-    /// Authorizes keys. A user without a home folder has no place for keys, so the step is skipped. A file in
-    /// the way in a user's home must not stop the rest of the plan.
+    /// Authorizes keys. A missing home is created only for core, which always had one on CoreOS. A file in the way in
+    /// a user's home must not stop the rest of the plan.
     StepResult authorize(AuthorizeKeys step) throws IOException, StepFailed {
         String home = accounts.home(step.user())
                 .orElseThrow(() -> new StepFailed(
@@ -33,14 +33,14 @@ final class AuthorizedKeys {
             throw new StepFailed("key name '%s' must not have a /".formatted(step.keyName()));
         }
         if (home.isEmpty()) {
-            return new StepResult.Skipped(step.user() + " has no home");
+            return new StepResult.Refused(step.user() + " has no home");
         }
         // first, because this creates a user of CoreOS and the home folder
         Ownership owner = accounts.ownership(step.user());
         try {
-            return accounts.hasHome(home)
+            return accounts.hasHome(home) || step.user().equals("core")
                     ? authorize(step, home, owner)
-                    : new StepResult.Skipped(home + " does not exist");
+                    : new StepResult.Refused(home + " does not exist; create it");
         } catch (FileSystemException e) {
             return new StepResult.Refused(RootMachine.reason(e));
         }

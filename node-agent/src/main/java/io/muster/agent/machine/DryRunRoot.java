@@ -123,7 +123,7 @@ public final class DryRunRoot extends Root {
     }
 
     @Override
-    boolean delete(String path) throws IOException {
+    public boolean delete(String path) throws IOException {
         Path file = resolve(path);
         FileChange.State before = state(file, changed.get(file));
         if (before instanceof FileChange.State.Nothing) {

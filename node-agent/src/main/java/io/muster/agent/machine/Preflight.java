@@ -62,6 +62,8 @@ final class Preflight {
             case Step.PlaceDropIn dropIn -> file(dropIn.path(), step);
             case Step.MaskUnit unit -> file(unit.path(), step);
             case Step.UnmaskUnit unit -> root.resolve(unit.path());
+            case Step.AppendFile append -> check(append.file());
+            case Step.ImportKeys _, Step.GrantSudo _ -> {}
             case Step.EnableUnit unit -> {}
             case Step.SetHostname name -> {}
             case Step.SetPassword password -> {}

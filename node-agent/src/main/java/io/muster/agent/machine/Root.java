@@ -86,6 +86,11 @@ public class Root {
         }
     }
 
+    /// The path of the file that a link leads to.
+    String followLinks(String path) throws IOException {
+        return displayPath(walk(path, true));
+    }
+
     boolean isFolder(String path) throws IOException {
         return Files.isDirectory(walk(path, true));
     }
@@ -142,7 +147,7 @@ public class Root {
     /// Removes a file or a link.
     ///
     /// @return whether it existed
-    boolean delete(String path) throws IOException {
+    public boolean delete(String path) throws IOException {
         Path file = resolve(path);
         if (!Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             return false;

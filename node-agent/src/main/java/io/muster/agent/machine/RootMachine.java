@@ -3,6 +3,7 @@ package io.muster.agent.machine;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.muster.cloudconfig.document.Bytes;
+import io.muster.cloudconfig.plan.HostsFile;
 import io.muster.cloudconfig.plan.MachineState;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Step;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A system below a folder. Its files are written, and steps for services are skipped, because no service runs
 /// there. A second run of a plan changes nothing.
@@ -81,7 +83,17 @@ public final class RootMachine implements Machine {
                 root.read(MACHINE_ID).map(String::strip).orElse(""),
                 root.read("/etc/environment").orElse(null),
                 updateConf.orElse(null),
+                hosts(),
                 masked());
+    }
+
+    /// CoreOS resolves localhost through a second file below /usr. Other systems have only this one.
+    private @Nullable String hosts() throws IOException {
+        String text = root.read("/etc/hosts").orElse("");
+        boolean onlyFile = root.read("/etc/nsswitch.conf")
+                .filter(services -> !services.contains("usrfiles"))
+                .isPresent();
+        return onlyFile || HostsFile.hasLocalhost(text) ? text : null;
     }
 
     @Override
@@ -111,6 +123,9 @@ public final class RootMachine implements Machine {
             }
             case Step.SetPassword password -> changed(accounts.setPassword(password.user(), password.passwordHash()));
             case AuthorizeKeys authorize -> keys.authorize(authorize);
+            case Step.ImportKeys _ -> new StepResult.Skipped("keys are not fetched by plan, render or up");
+            case Step.GrantSudo grant -> new Sudoers(root, accounts).grant(grant.user());
+            case Step.AppendFile append -> append(append.file());
             case WriteFile file -> write(file);
             case Step.PlaceUnit unit -> write(unit.path(), Bytes.of(unit.content()), PUBLIC);
             case Step.PlaceDropIn dropIn -> write(dropIn.path(), Bytes.of(dropIn.content()), PUBLIC);
@@ -119,10 +134,27 @@ public final class RootMachine implements Machine {
             case Step.EnableUnit unit -> units.enable(unit);
             case Step.RestartNetwork network -> NO_SERVICES;
             case Step.ReloadUnits reload -> NO_SERVICES;
-            case Step.CommandUnit command ->
-                runHere.contains(command.unit()) ? new StepResult.Skipped("this process runs it") : NO_SERVICES;
+            case Step.CommandUnit command -> skip(command);
             case RunScript script -> store(script);
         };
+    }
+
+    private StepResult skip(Step.CommandUnit command) throws IOException {
+        if (runHere.contains(command.unit())) {
+            return new StepResult.Skipped("this process runs it");
+        }
+        boolean hasSystemd = root.isFolder("/usr/lib/systemd/system") || root.isFolder("/lib/systemd/system");
+        return hasSystemd && !UnitLoadPath.has(root, command.unit())
+                ? new StepResult.Skipped("there is no unit file " + command.unit() + " below this folder")
+                : NO_SERVICES;
+    }
+
+    private StepResult append(WriteFile file) throws IOException, StepFailed {
+        String target = root.followLinks(file.path());
+        Optional<Bytes> present = root.readAs(Ownership.ROOT, target);
+        return present.isEmpty()
+                ? write(file)
+                : changed(root.rewrite(target, present.get().withLines(file.content()), file.mode()));
     }
 
     /// Stores a script in the place that a booted system uses. Its name is derived from its content.

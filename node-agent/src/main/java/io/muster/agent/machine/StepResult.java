@@ -16,4 +16,13 @@ public sealed interface StepResult {
 
     /// systemd accepted the command, and the job failed. The plan continues.
     record JobFailed(String why) implements StepResult {}
+
+    /// The step is impossible, and later steps do not depend on it. The plan continues.
+    record Failed(String why) implements StepResult {}
+
+    /// The unit has a job that this process must not wait for.
+    record Pending() implements StepResult {}
+
+    /// The command has not been sent, because an earlier unit or the boot must finish first.
+    record Queued() implements StepResult {}
 }

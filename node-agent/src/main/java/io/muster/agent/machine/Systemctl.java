@@ -3,30 +3,15 @@ package io.muster.agent.machine;
 import io.muster.agent.machine.CommandRunner.Result;
 import io.muster.cloudconfig.schema.UnitCommand;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// systemd's service manager, controlled through systemctl.
 final class Systemctl {
-    /// The state of a unit.
-    ///
-    /// @param load `loaded`, `not-found`, `masked`, `bad-setting`, `error`
-    /// @param active `active`, `activating`, `inactive`, `failed` and others
-    record UnitState(String load, String active) {
-        boolean isUp() {
-            return active.equals("active") || active.equals("activating") || active.equals("reloading");
-        }
-
-        boolean isMissing() {
-            return load.equals("not-found");
-        }
-    }
-
-    /// The units of members. A member becomes ready only with the others, whose machines may boot later.
-    private static final List<String> MEMBERS = List.of("etcd.service", "etcd2.service");
-
     private final CommandRunner host;
 
     Systemctl(CommandRunner host) {
@@ -34,8 +19,35 @@ final class Systemctl {
     }
 
     UnitState state(String unit) throws IOException, StepFailed {
-        Map<String, String> properties = properties("LoadState,ActiveState", unit);
-        return new UnitState(properties.getOrDefault("LoadState", ""), properties.getOrDefault("ActiveState", ""));
+        Map<String, String> properties = properties("LoadState,ActiveState,SubState,Result,Job", unit);
+        return new UnitState(
+                properties.getOrDefault("LoadState", ""),
+                properties.getOrDefault("ActiveState", ""),
+                properties.getOrDefault("SubState", ""),
+                properties.getOrDefault("Result", ""),
+                !properties.getOrDefault("Job", "").isEmpty());
+    }
+
+    /// The units in dependency properties such as `After`.
+    List<String> dependencies(String names, String unit) throws IOException, StepFailed {
+        Map<String, String> properties = properties(names, unit);
+        return Stream.of(names.split(","))
+                .flatMap(name -> Stream.of(properties.getOrDefault(name, "").split(" ")))
+                .filter(word -> !word.isEmpty())
+                // systemctl quotes names that contain a backslash
+                .map(word -> word.replace("\"", "").replace("\\\\", "\\"))
+                .toList();
+    }
+
+    /// The units that have a waiting or running job.
+    Set<String> unitsWithJobs() throws IOException {
+        return host.query(List.of("systemctl", "list-jobs", "--no-legend", "--full"))
+                .output()
+                .lines()
+                .map(line -> line.strip().split(" +", -1))
+                .filter(columns -> columns.length >= 4)
+                .map(columns -> columns[1])
+                .collect(Collectors.toSet());
     }
 
     private Map<String, String> properties(String names, String unit) throws IOException, StepFailed {
@@ -69,44 +81,32 @@ final class Systemctl {
         require(List.of("systemctl", "daemon-reload"));
     }
 
-    /// Runs a command and waits for its job, except for jobs that depend on other machines.
+    /// Runs a command and waits for its job.
+    Result command(UnitCommand command, String unit) throws IOException {
+        return host.run(
+                "", List.of("systemctl", "--no-ask-password", "--job-mode=replace", command.toString(), "--", unit));
+    }
+
+    /// Creates the job of a command and returns at once.
+    Result enqueue(UnitCommand command, String unit) throws IOException {
+        return host.run(
+                "",
+                List.of(
+                        "systemctl",
+                        "--no-ask-password",
+                        "--job-mode=replace",
+                        "--no-block",
+                        command.toString(),
+                        "--",
+                        unit));
+    }
+
+    /// Runs a program in a transient unit.
     ///
-    /// @return the result of the job; a unit that does not start does not fail the boot
-    Result command(UnitCommand command, String unit) throws IOException, StepFailed {
-        List<String> line = new ArrayList<>(List.of("systemctl", "--no-ask-password", "--job-mode=replace"));
-        if (command != UnitCommand.STOP && mayWaitForOthers(unit)) {
-            line.add("--no-block");
-        }
-        line.addAll(List.of(command.toString(), "--", unit));
-        return host.run("", line);
-    }
-
-    /// Whether the job of a unit may wait for other machines. That is the case for members, and for units
-    /// ordered after a starting member.
-    private boolean mayWaitForOthers(String unit) throws IOException, StepFailed {
-        if (MEMBERS.contains(unit)) {
-            return true;
-        }
-        List<String> before =
-                List.of(properties("After", unit).getOrDefault("After", "").split(" "));
-        for (String member : MEMBERS) {
-            if (before.contains(member)
-                    && !properties("Job", member).getOrDefault("Job", "").isEmpty()) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /// Runs a script in its own unit.
-    void run(String unit, String script) throws IOException, StepFailed {
-        require(List.of(
-                "systemd-run",
-                "--unit=" + unit,
-                "--description=Script of this machine's user-data",
-                "--property=RemainAfterExit=yes",
-                "/bin/bash",
-                script));
+    /// @param arguments options of systemd-run, then the command line
+    void run(String unit, List<String> arguments) throws IOException, StepFailed {
+        require(Stream.concat(Stream.of("systemd-run", "--unit=" + unit), arguments.stream())
+                .toList());
     }
 
     private void require(List<String> command) throws IOException, StepFailed {

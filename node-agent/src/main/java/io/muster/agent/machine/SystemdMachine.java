@@ -1,7 +1,6 @@
 package io.muster.agent.machine;
 
 import io.muster.agent.machine.CommandRunner.Result;
-import io.muster.agent.machine.Systemctl.UnitState;
 import io.muster.cloudconfig.document.Bytes;
 import io.muster.cloudconfig.plan.MachineState;
 import io.muster.cloudconfig.plan.NetworkSetup;
@@ -30,6 +29,8 @@ public final class SystemdMachine implements Machine {
     private final CommandRunner host;
     private final Systemctl systemd;
     private final LiveAccounts accounts;
+    private final UnitCommands commands;
+    private Optional<String> previousScript = Optional.empty();
     private boolean changed;
     private boolean unitsChanged;
 
@@ -41,6 +42,7 @@ public final class SystemdMachine implements Machine {
         this.host = host;
         this.systemd = new Systemctl(host);
         this.accounts = new LiveAccounts(host);
+        this.commands = new UnitCommands(files.root(), host);
     }
 
     @Override
@@ -90,6 +92,9 @@ public final class SystemdMachine implements Machine {
             }
             case Step.SetPassword password -> setPassword(password);
             case Step.AuthorizeKeys _,
+                    Step.ImportKeys _,
+                    Step.GrantSudo _,
+                    Step.AppendFile _,
                     Step.WriteFile _,
                     Step.PlaceUnit _,
                     Step.PlaceDropIn _,
@@ -98,7 +103,11 @@ public final class SystemdMachine implements Machine {
             case Step.RestartNetwork restart -> restartNetwork(restart.network());
             case Step.EnableUnit enable -> enable(enable);
             case Step.ReloadUnits reload -> reload();
-            case Step.CommandUnit command -> command(command);
+            case Step.CommandUnit command -> {
+                // write_files can place units too, and its steps come without a reload
+                reload();
+                yield commands.perform(command, changed);
+            }
             case Step.RunScript script -> runScript(script);
         };
     }
@@ -175,10 +184,16 @@ public final class SystemdMachine implements Machine {
             return UNCHANGED;
         }
         if (!host.isLive()) {
-            return files.perform(enable);
+            return UnitLoadPath.has(files.root(), enable.unit())
+                    ? files.perform(enable)
+                    : UnitCommands.missing(enable.unit(), enable.reason());
         }
         boolean before = systemd.isEnabled(enable.unit());
-        systemd.enable(enable.unit(), enable.runtime());
+        try {
+            systemd.enable(enable.unit(), enable.runtime());
+        } catch (StepFailed e) {
+            return new StepResult.Failed(String.valueOf(e.getMessage()));
+        }
         return before ? UNCHANGED : DONE;
     }
 
@@ -187,31 +202,8 @@ public final class SystemdMachine implements Machine {
             return UNCHANGED;
         }
         systemd.reload();
+        unitsChanged = false;
         return DONE;
-    }
-
-    private StepResult command(Step.CommandUnit step) throws IOException, StepFailed {
-        UnitState state = systemd.state(step.unit());
-        boolean needed =
-                switch (step.command()) {
-                    case START -> !state.isUp();
-                    case STOP -> state.isUp();
-                    case RESTART, RELOAD_OR_RESTART -> changed || !state.isUp();
-                    case RELOAD -> changed;
-                    case TRY_RESTART, RELOAD_OR_TRY_RESTART -> changed && state.isUp();
-                };
-        if (!needed) {
-            return UNCHANGED;
-        }
-        if (state.isMissing() && host.isLive()) {
-            if (step.reason().startsWith("coreos.update")) {
-                return new StepResult.Skipped("there is no " + step.unit() + " on this machine");
-            }
-            throw new StepFailed("cannot %s: there is no unit file %s; give it content or correct its name"
-                    .formatted(step.action(), step.unit()));
-        }
-        Result answer = systemd.command(step.command(), step.unit());
-        return answer.ok() ? DONE : new StepResult.JobFailed(answer.output().replace('\n', ' '));
     }
 
     private StepResult runScript(Step.RunScript script) throws IOException, StepFailed {
@@ -225,7 +217,15 @@ public final class SystemdMachine implements Machine {
         }
         // first: a script that reboots the machine or fails must not run twice
         files.root().write(marker, Bytes.of(""), 0644, Ownership.ROOT);
-        systemd.run(stored.unit(), stored.path());
+        List<String> arguments = new ArrayList<>(List.of(
+                "--description=Script of this machine's user-data", "--property=RemainAfterExit=yes", "--no-block"));
+        previousScript.ifPresent(unit -> arguments.add("--property=After=" + unit));
+        if (!script.last()) {
+            arguments.add("--property=Type=oneshot");
+        }
+        arguments.addAll(List.of("/bin/bash", stored.path()));
+        systemd.run(stored.unit(), arguments);
+        previousScript = Optional.of(stored.unit());
         return DONE;
     }
 

@@ -29,6 +29,12 @@ public final class UnitLoadPath {
         return Optional.empty();
     }
 
+    /// Whether a unit has a file, or is an instance of a template that has one.
+    static boolean has(Root root, String unit) throws IOException {
+        return find(root, unit).isPresent()
+                || find(root, unit.replaceFirst("@.*\\.", "@.")).isPresent();
+    }
+
     /// The text of a unit file.
     public static Optional<String> text(Root root, String unit) throws IOException {
         Optional<String> path = find(root, unit);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// A system whose programs are only recorded. Its units are those that the test adds.
 public final class FakeCommandRunner implements CommandRunner {
@@ -53,7 +54,7 @@ public final class FakeCommandRunner implements CommandRunner {
                     .findFirst()
                     .orElse("");
             if (verb.equals("start") || verb.equals("restart")) {
-                active.replace(command.getLast(), "active");
+                active.replace(command.getLast(), command.contains("--no-block") ? "activating" : "active");
             } else if (verb.equals("stop")) {
                 active.replace(command.getLast(), "inactive");
             }
@@ -69,14 +70,22 @@ public final class FakeCommandRunner implements CommandRunner {
         if (command.contains("--property=After")) {
             return new Result(0, "After=sysinit.target " + after.getOrDefault(command.getLast(), "basic.target"));
         }
-        if (command.contains("--property=Job")) {
-            return new Result(0, "activating".equals(active.get(command.getLast())) ? "Job=7" : "");
+        if (command.contains("list-jobs")) {
+            return new Result(
+                    0,
+                    active.entrySet().stream()
+                            .filter(unit -> unit.getValue().equals("activating"))
+                            .map(unit -> "7 " + unit.getKey() + " start running\n")
+                            .collect(Collectors.joining()));
         }
         String state = active.get(command.getLast());
         return new Result(
                 0,
-                "LoadState=%s\nActiveState=%s"
-                        .formatted(state == null ? "not-found" : "loaded", state == null ? "inactive" : state));
+                "LoadState=%s\nActiveState=%s\nJob=%s"
+                        .formatted(
+                                state == null ? "not-found" : "loaded",
+                                state == null ? "inactive" : state,
+                                "activating".equals(state) ? "7" : ""));
     }
 
     @Override

@@ -66,6 +66,6 @@ class KeptKeysTest {
     void aUserWithoutAHomeGetsNoneInTheRoot() throws Exception {
         disk.write("etc/passwd", "joe:x:4321:4321:::/bin/sh\n");
 
-        assertEquals(new StepResult.Skipped("joe has no home"), disk.authorize("ssh-ed25519 NEW"));
+        assertEquals(new StepResult.Refused("joe has no home"), disk.authorize("ssh-ed25519 NEW"));
     }
 }

@@ -19,6 +19,7 @@ class LiveAccountsTest {
                 "ann",
                 null,
                 List.of(),
+                List.of(),
                 null,
                 null,
                 false,

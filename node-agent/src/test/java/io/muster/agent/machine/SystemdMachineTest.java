@@ -67,7 +67,7 @@ class SystemdMachineTest {
 
         machine().perform(new CommandUnit("etcd2.service", UnitCommand.START, "r"));
         host.unit("etcd2.service", "activating");
-        machine().perform(fleet);
+        assertEquals(new StepResult.Queued(), machine().perform(fleet));
         machine().perform(new CommandUnit("web.service", UnitCommand.START, "r"));
         host.unit("etcd2.service", "active").unit("fleet.service", "inactive");
         machine().perform(fleet);
@@ -75,7 +75,6 @@ class SystemdMachineTest {
         assertEquals(
                 List.of(
                         start + " --no-block start -- etcd2.service",
-                        start + " --no-block start -- fleet.service",
                         start + " start -- web.service",
                         start + " start -- fleet.service"),
                 host.drain());
@@ -113,11 +112,11 @@ class SystemdMachineTest {
     }
 
     @Test
-    void aUnitThatIsNotThereEndsABootUnlessOnlyTheUpdateSectionNamesIt() throws Exception {
-        StepFailed failed = assertThrows(StepFailed.class, () -> machine()
-                .perform(new CommandUnit("fleet.service", UnitCommand.START, "coreos.units[0]")));
-        assertTrue(String.valueOf(failed.getMessage()).contains("there is no unit file fleet.service"));
-
+    void missingUnitFailsUnlessOnlyTheUpdateSectionNamesIt() throws Exception {
+        StepResult.Failed failed = assertInstanceOf(
+                StepResult.Failed.class,
+                machine().perform(new CommandUnit("fleet.service", UnitCommand.START, "coreos.units[0]")));
+        assertTrue(failed.why().contains("there is no unit file fleet.service"));
         assertInstanceOf(
                 StepResult.Skipped.class,
                 machine()
@@ -131,6 +130,7 @@ class SystemdMachineTest {
         User joe = new User(
                 "joe",
                 "$6$hash",
+                List.of(),
                 List.of(),
                 "Joe",
                 "/srv/joe",
@@ -203,7 +203,7 @@ class SystemdMachineTest {
 
     @Test
     void aScriptRunsOnceABoot() throws Exception {
-        Step script = new Step.RunScript(Bytes.of("#!/bin/sh\n"), "r");
+        Step script = new Step.RunScript(Bytes.of("#!/bin/sh\n"), true, "r");
         StoredScript stored = StoredScript.in("/work", Bytes.of("#!/bin/sh\n"));
 
         assertInstanceOf(StepResult.Done.class, machine().perform(script));

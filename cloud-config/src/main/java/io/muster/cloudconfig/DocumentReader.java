@@ -1,0 +1,69 @@
+package io.muster.cloudconfig;
+
+import io.muster.cloudconfig.document.KeyPositions;
+import io.muster.cloudconfig.document.Value;
+import io.muster.cloudconfig.document.YamlNode;
+import io.muster.cloudconfig.report.Position;
+import io.muster.cloudconfig.report.Report;
+import io.muster.cloudconfig.rules.Deployment;
+import io.muster.cloudconfig.rules.PlaceholderRules;
+import io.muster.cloudconfig.rules.Rules;
+import io.muster.cloudconfig.rules.SchemaCheck;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Reads the documents of user-data, merges them, and checks the result.
+record DocumentReader(Scope scope, Deployment deployment, Report.Builder report) {
+    /// `flatcar` is kept for its finding: it is a common mistake for `coreos`.
+    private static final Set<String> COREOS_KEYS = Set.of("coreos", "flatcar");
+
+    /// The merged documents, or empty when none is YAML.
+    Optional<Value.Section> read(UserData data) {
+        report.addAll(data.formatReport());
+        Optional<Value.Section> merged = data.documents().stream()
+                .flatMap(text -> readOne(text).stream())
+                .reduce(DocumentReader::merge);
+        merged.ifPresent(document -> Rules.check(document, deployment, report));
+        return merged;
+    }
+
+    private Optional<Value.Section> readOne(String text) {
+        Optional<YamlNode> tree = YamlReader.read(text, report);
+        if (tree.isEmpty() && !report.hasErrors()) {
+            SchemaCheck.empty(report, Position.START);
+        }
+        Optional<Value.Section> document = tree.flatMap(this::inScope).map(new SchemaCheck(report)::document);
+        KeyPositions positions = tree.map(KeyPositions::of).orElse(KeyPositions.NONE);
+        if (document.isPresent()) {
+            PlaceholderRules.check(text, positions, report);
+            if (scope == Scope.COREOS) {
+                PlaceholderRules.checkOutsideCoreos(text, positions, report);
+            }
+        }
+        if (deployment.addresses() != null) {
+            report.addAll(deployment.addresses().unknownIn(text, positions));
+        }
+        return document;
+    }
+
+    private Optional<YamlNode> inScope(YamlNode tree) {
+        if (scope == Scope.ALL || !(tree instanceof YamlNode.Mapping mapping)) {
+            return Optional.of(tree);
+        }
+        List<YamlNode.Entry> kept = mapping.entries().stream()
+                .filter(entry -> COREOS_KEYS.contains(entry.key()))
+                .toList();
+        return kept.isEmpty() ? Optional.empty() : Optional.of(new YamlNode.Mapping(mapping.at(), kept));
+    }
+
+    /// Later values win, except for the hostname: Flatcar's coreos-cloudinit takes the first.
+    private static Value.Section merge(Value.Section first, Value.Section second) {
+        Map<String, Value> values = new LinkedHashMap<>(first.values());
+        second.values().forEach((key, value) -> values.merge(key, value, Value::joined));
+        first.text("hostname").ifPresent(hostname -> values.put("hostname", hostname));
+        return new Value.Section(first.at(), values);
+    }
+}

@@ -1,0 +1,28 @@
+#cloud-config
+# One file for every machine of a cluster, on Debian or Ubuntu images with cloud-init.
+# Replace the two example.com URLs. Check it with: node-agent validate --scope=coreos FILE
+
+# Muster applies this section at every boot.
+coreos:
+  etcd2:
+    # curl 'http://YOUR-DISCOVERY-SERVER:8087/new?size=3' prints the URL for a new cluster
+    discovery: https://discovery.example.com/<token>
+    # Without TLS, everybody who can reach these ports can read and write.
+    advertise-client-urls: http://$private_ipv4:2379
+    listen-client-urls: http://$private_ipv4:2379,http://127.0.0.1:2379,http://127.0.0.1:4001
+    initial-advertise-peer-urls: http://$private_ipv4:2380
+    listen-peer-urls: http://$private_ipv4:2380
+  units:
+    - name: etcd2.service
+      command: start
+
+# cloud-init applies everything else, once. Omit runcmd if the image has the package.
+runcmd:
+  - |
+    set -e
+    if ! command -v node-agent; then
+      curl --fail --silent --show-error --location --retry 5 --output /var/cache/muster.deb https://packages.example.com/muster.deb
+      dpkg --install /var/cache/muster.deb
+      rm /var/cache/muster.deb
+    fi
+    systemctl start muster-boot.service muster-report.service

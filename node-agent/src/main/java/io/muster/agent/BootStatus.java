@@ -1,0 +1,148 @@
+package io.muster.agent;
+
+import io.muster.agent.machine.Health;
+import io.muster.agent.machine.StepFailed;
+import io.muster.agent.machine.UnitHealth;
+import io.muster.cloudconfig.plan.Step;
+import io.muster.cloudconfig.report.FindingCode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The boot report, checked against the present state of the machine's units.
+///
+/// @param live false below a folder, where only the report is known
+record BootStatus(TargetSystem target, boolean live) {
+    static BootStatus below(Path root) {
+        TargetSystem target = new TargetSystem(root, TargetSystem.LIVE.host(), TargetSystem.LIVE.workspace());
+        return new BootStatus(
+                target, root.toAbsolutePath().normalize().equals(TargetSystem.LIVE.root()) && target.runsSystemd());
+    }
+
+    /// The report with its present state, or empty while there is none.
+    Optional<BootReport> current() throws IOException {
+        while (true) {
+            Optional<BootReport> saved = target.reports().current();
+            if (saved.isEmpty()) {
+                return saved;
+            }
+            BootReport assessed = assess(saved.get());
+            // a run that ended in the meantime would look interrupted
+            if (saved.equals(target.reports().current())) {
+                return Optional.of(assessed);
+            }
+        }
+    }
+
+    /// Whether a missing report is still to come.
+    boolean expectsReport() throws IOException {
+        try {
+            return !live || units().isBooting();
+        } catch (StepFailed e) {
+            // systemd is still starting
+            return true;
+        }
+    }
+
+    private BootReport assess(BootReport report) throws IOException {
+        List<Health> checks = new ArrayList<>();
+        try {
+            if (live && expectsLateUserData(report)) {
+                return report.withState(BootReport.RUNNING, "late user-data is about to be applied");
+            }
+            if (!report.message().isEmpty()) {
+                return report;
+            }
+            checks.addAll(checkSteps(report));
+            checks.addAll(checkProcesses(report));
+        } catch (StepFailed e) {
+            checks.add(new Health.Bad(String.valueOf(e.getMessage())));
+        }
+        List<String> bad = new ArrayList<>();
+        List<String> waiting = new ArrayList<>();
+        for (Health check : checks) {
+            switch (check) {
+                case Health.Bad(String why) -> bad.add(why);
+                case Health.Waiting(String why) -> waiting.add(why);
+                case Health.Good _ -> {}
+            }
+        }
+        if (!bad.isEmpty()) {
+            return report.withState(BootReport.FAILED, String.join("\n", bad));
+        }
+        return report.withState(
+                waiting.isEmpty() && report.finished() != null ? BootReport.APPLIED : BootReport.RUNNING,
+                String.join("\n", waiting));
+    }
+
+    private boolean expectsLateUserData(BootReport report) throws IOException, StepFailed {
+        if (!target.reports().awaitsUserData()) {
+            return false;
+        }
+        long started = Instant.parse(report.started()).toEpochMilli();
+        return units().isBooting()
+                || (units().isUpOrQueued("muster-boot-late.path")
+                        && BootSource.LOCAL_FILES.stream()
+                                .anyMatch(file ->
+                                        target.root().resolve(file).toFile().lastModified() > started + 1000));
+    }
+
+    /// One result for each unit, by its last command, and one for each other step.
+    private List<Health> checkSteps(BootReport report) throws IOException, StepFailed {
+        List<Health> checks = new ArrayList<>();
+        Set<String> seen = new HashSet<>();
+        for (StepReport step : report.steps().reversed()) {
+            Health recorded = step.unsuccessful() ? new Health.Bad(step.problem()) : new Health.Good();
+            Optional<Step.CommandUnit> command = step.unitCommand();
+            Optional<String> enabled = step.enabledUnit();
+            if (live && command.isPresent()) {
+                if (seen.add(command.get().unit())
+                        && !step.is(StepReport.Result.QUEUED)
+                        && !step.is(StepReport.Result.SKIPPED)) {
+                    checks.add(units().of(command.get(), recorded));
+                }
+            } else if (live && enabled.isPresent() && !step.unsuccessful() && seen.add(enabled.get())) {
+                checks.add(units().ofEnabled(enabled.get()));
+            } else {
+                checks.add(recorded);
+            }
+        }
+        if (seen.stream().anyMatch(UnitHealth::isMember) && !units().isMemberRunning()) {
+            report.findings().stream()
+                    .filter(BootStatus::stopsMember)
+                    .forEach(finding -> checks.add(new Health.Bad("the member cannot start: " + finding)));
+        }
+        return checks.reversed();
+    }
+
+    private static boolean stopsMember(String finding) {
+        return finding.contains("the member will not start")
+                || finding.endsWith("[" + FindingCode.MEMBER_ADDRESS + "]");
+    }
+
+    private List<Health> checkProcesses(BootReport report) throws IOException, StepFailed {
+        BootReport.Run run = report.run();
+        List<Health> checks = new ArrayList<>();
+        if (!live || run == null) {
+            return checks;
+        }
+        for (String script : run.scripts()) {
+            checks.add(units().ofScript(script));
+        }
+        if (report.finished() == null
+                && ProcessHandle.of(run.pid()).isEmpty()
+                && !units().isUpOrQueued(report.backgroundUnit())) {
+            checks.add(new Health.Bad("the run was interrupted; repeat it, or run systemctl restart muster-boot"));
+        }
+        return checks;
+    }
+
+    private UnitHealth units() {
+        return new UnitHealth(target.host());
+    }
+}

@@ -1,0 +1,125 @@
+package io.muster.agent.datasource;
+
+import io.muster.cloudconfig.UserData;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The user-data and addresses that cloud-init has stored. Nothing is fetched from the platform.
+///
+/// @param root of the system
+public record CloudInit(Path root) implements Datasource {
+    /// The instance ID of a boot in which cloud-init found no datasource.
+    private static final String NO_DATASOURCE = "iid-datasource-none";
+
+    private static final String RAW = "user-data.txt";
+    private static final Pattern COREOS_KEY = Pattern.compile("\\b(coreos|flatcar)[\"']?[ \\t]*+:");
+
+    @Override
+    public String name() {
+        return "cloud-init";
+    }
+
+    /// Whether cloud-init has provisioned the machine, or is about to.
+    @Override
+    public boolean isAvailable() {
+        return instance().isPresent()
+                || (Files.exists(root.resolve("run/cloud-init/enabled"))
+                        && !Files.exists(root.resolve("var/lib/cloud/instances/" + NO_DATASOURCE)));
+    }
+
+    @Override
+    public boolean mayAppear() {
+        return false;
+    }
+
+    public Optional<String> instanceId() {
+        return instance().map(folder -> String.valueOf(folder.getFileName()));
+    }
+
+    /// The current instance. After a boot without a datasource, that is the latest real one.
+    private Optional<Path> instance() {
+        Path current = root.resolve("var/lib/cloud/instance");
+        Path instances = current.resolveSibling("instances");
+        try {
+            if (Files.isSymbolicLink(current)) {
+                current = instances.resolve(
+                        String.valueOf(Files.readSymbolicLink(current).getFileName()));
+            }
+            if (Files.isDirectory(current) && !current.endsWith(NO_DATASOURCE)) {
+                return Optional.of(current);
+            }
+            try (Stream<Path> all = Files.list(instances)) {
+                return all.filter(folder -> !folder.endsWith(NO_DATASOURCE))
+                        .max(Comparator.comparingLong(
+                                folder -> folder.resolve(RAW).toFile().lastModified()));
+            }
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /// The user-data as the platform delivered it.
+    public byte[] rawUserData() throws FetchFailed, InterruptedException {
+        return stored(RAW);
+    }
+
+    /// The user-data, or no bytes when all of it is for cloud-init. Templates, includes and archives are taken from
+    /// the document that cloud-init has rendered. Plain documents are not, because rendering rewrites YAML values.
+    @Override
+    public byte[] userData() throws FetchFailed, InterruptedException {
+        byte[] raw = rawUserData();
+        UserData data = UserData.recognise(raw);
+        if (data.parts().stream().anyMatch(UserData.Unrecognised.class::isInstance)) {
+            String rendered = text(stored("cloud-config.txt"));
+            if (mentionsCoreos(rendered)) {
+                // cloud-init's YAML library turns the word off into a boolean
+                return rendered.replaceAll("(?m)^( +reboot[-_]strategy): false$", "$1: 'off'")
+                        .getBytes(StandardCharsets.UTF_8);
+            }
+        }
+        boolean forMuster =
+                switch (data) {
+                    case UserData.Ignition _ -> true;
+                    case UserData.Unrecognised _ -> stored("cloud-config.txt").length == 0 && mentionsCoreos(text(raw));
+                    case UserData.Document _, UserData.Multipart _, UserData.Script _, UserData.Nothing _ ->
+                        data.documents().stream().anyMatch(CloudInit::mentionsCoreos);
+                };
+        return forMuster ? raw : new byte[0];
+    }
+
+    /// Whether a text may have a `coreos` section, even if it is not valid YAML.
+    public static boolean mentionsCoreos(String text) {
+        return COREOS_KEY.matcher(text).find();
+    }
+
+    /// Only addresses: the hostname, keys and network are applied by cloud-init.
+    @Override
+    public Metadata metadata() throws FetchFailed, InterruptedException {
+        Path file = root.resolve("run/cloud-init/instance-data.json");
+        return Files.exists(file)
+                ? new Metadata(
+                        null,
+                        List.of(),
+                        InstanceData.addresses(Json.object(text(FileSource.read(file)), file.toString())),
+                        null)
+                : Metadata.NONE;
+    }
+
+    private byte[] stored(String name) throws FetchFailed, InterruptedException {
+        Path file = instance()
+                .orElseThrow(() -> new FetchFailed("cloud-init has stored no user-data; see cloud-init status --long"))
+                .resolve(name);
+        return Files.exists(file) ? FileSource.read(file) : new byte[0];
+    }
+
+    private static String text(byte[] data) {
+        return new String(data, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,182 @@
+package io.muster.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CloudInitBootTest extends BootFixture {
+    private static final String FILE = "#cloud-config\nwrite_files: [{path: /etc/app, content: new}]\n";
+    private static final String INSTANCE_DATA = "run/cloud-init/instance-data.json";
+    /// As 94c3118f wrote it.
+    private static final String RELEASED_REPORT = """
+            {"state": "applied", "source": "config drive %s/media/configdrive", "started": "2026-01-02T03:04:05Z",
+             "finished": "2026-01-02T03:04:06Z", "findings": [], "message": "",
+             "steps": [{"result": "done", "step": "set hostname a", "reason": "hostname", "detail": ""}]}
+            """;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                FILE,
+                FILE + "manage_etc_hosts: true\n",
+                "#!/bin/sh\nreboot\n",
+                "#include\nhttp://127.0.0.1/x\n",
+                "## template: jinja\n" + FILE,
+                "#cloud-config\n[",
+                "",
+                "Content-Type: text/x-shellscript\n\n#!/bin/sh\n"
+            })
+    void userDataWithoutCoreosChangesNothing(String userData) throws Exception {
+        provision("i-1", userData);
+        write(INSTANCE_DATA, "{\"ds\": {\"meta_data\": {\"local-ipv4\": \"10.1.1.1\"}}}");
+
+        BootReport report = boot();
+
+        assertEquals(BootReport.APPLIED, report.state());
+        assertEquals(List.of(), report.steps());
+        assertEquals(List.of(), host.drain());
+    }
+
+    @Test
+    void onlyCoreosIsApplied() throws Exception {
+        provision("i-1", FILE + "manage_etc_hosts: true\nusers: [default]\nssh_authorized_keys: [k]\n" + MEMBER);
+
+        for (String[] options :
+                List.of(new String[0], new String[] {"--from-configdrive=" + disk.resolve("media/configdrive")})) {
+            assertEquals(BootReport.APPLIED, boot(options).state());
+            assertAdvertises("10.0.0.7");
+            assertFalse(exists("etc/app") || exists("home"));
+            assertEquals(List.of("systemctl daemon-reload"), host.drain());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'meta_data': {'local-ipv4': 'IP'}}",
+                "{'meta_data': {'local_ipv4': 'IP'}}",
+                "{'meta_data': {'local-ipv4': ''}, 'ec2_metadata': {'local-ipv4': 'IP'}}",
+                "{'meta_data': {'private-networks': [{'ip': 'IP'}]}}",
+                "{'meta_data':{'imds':{'network':{'interface':[{'ipv4':{'ipAddress':[{'privateIpAddress':'IP'}]}}]}}}}"
+            })
+    void addressComesFromInstanceData(String platform) throws Exception {
+        provision("i-1", "#cloud-config\n" + MEMBER);
+        write(INSTANCE_DATA, ("{'ds': " + platform + "}").replace('\'', '"').replace("IP", "10.1.1.1"));
+
+        boot();
+
+        assertAdvertises("10.1.1.1");
+    }
+
+    @Test
+    void templateIsReadAsCloudInitRenderedIt() throws Exception {
+        provision("i-1", "## template: jinja\n#cloud-config\ncoreos: {etcd2: {name: {{ v1.instance_id }} }}\n");
+        write("var/lib/cloud/instances/i-1/cloud-config.txt", """
+                #cloud-config
+                ---
+                coreos:
+                    etcd2:
+                        name: i-1
+                    update:
+                        reboot-strategy: false
+                ...
+                """);
+
+        assertEquals(BootReport.APPLIED, boot().state());
+        assertTrue(read(DROP_IN).contains("ETCD_NAME=i-1"));
+        assertEquals("REBOOT_STRATEGY=off\n", read("etc/coreos/update.conf"));
+    }
+
+    @Test
+    void bootWithoutDatasourceKeepsTheLastInstance() throws Exception {
+        provision("i-1", FILE + MEMBER);
+        link("iid-datasource-none");
+
+        boot();
+
+        assertAdvertises("10.0.0.7");
+        assertFalse(exists("etc/app"));
+    }
+
+    @Test
+    void cloudInitThatNeverFoundADatasourceOwnsNothing() throws Exception {
+        write(DRIVE, FILE);
+        write("run/cloud-init/enabled", "");
+        link("iid-datasource-none");
+
+        boot();
+
+        assertEquals("new", read("etc/app"));
+    }
+
+    @Test
+    void localFileIsAppliedWhole() throws Exception {
+        provision("i-1", "#cloud-config\n");
+        write("var/lib/coreos-install/user_data", FILE);
+
+        boot();
+
+        assertEquals("new", read("etc/app"));
+    }
+
+    @Test
+    void upgradedMachineKeepsApplyingEverythingAndItsCloneDoesNot() throws Exception {
+        provision("i-1", FILE + MEMBER);
+        write("work/boot-report.json", RELEASED_REPORT.formatted(disk));
+        for (int boot = 0; boot < 2; boot++) {
+            boot();
+            assertEquals("new", read("etc/app"));
+            write("etc/app", "edited");
+        }
+
+        boot("--scope=coreos");
+        provision("i-2", FILE + MEMBER);
+        boot();
+
+        assertEquals("edited", read("etc/app"));
+    }
+
+    @Test
+    void upgradeStopsApplyingADocumentThatIsOnlyForCloudInit() throws Exception {
+        provision("i-1", FILE + "runcmd: [ls]\n");
+        write("work/boot-report.json", RELEASED_REPORT.formatted(disk));
+
+        assertEquals(List.of(), boot().steps());
+    }
+
+    @Test
+    void shippedExampleIsValid() throws IOException {
+        write(
+                "example",
+                Files.readString(Path.of("../examples/cloud-init.yaml")).replace("<token>", "0a".repeat(16)));
+
+        assertEquals(
+                new Agent(0, "", ""),
+                Agent.run(
+                        "validate",
+                        "--strict",
+                        "--scope=coreos",
+                        disk.resolve("example").toString()));
+    }
+
+    private void provision(String instance, String userData) throws IOException {
+        write(DRIVE, userData);
+        write("media/configdrive/openstack/latest/meta_data.json", "{\"hostname\": \"db1.novalocal\"}");
+        write("var/lib/cloud/instances/" + instance + "/user-data.txt", userData);
+        link(instance);
+    }
+
+    private void link(String instance) throws IOException {
+        Files.createDirectories(disk.resolve("var/lib/cloud/instances/" + instance));
+        Files.deleteIfExists(disk.resolve("var/lib/cloud/instance"));
+        Files.createSymbolicLink(disk.resolve("var/lib/cloud/instance"), Path.of("/var/lib/cloud/instances", instance));
+    }
+}
