@@ -72,6 +72,7 @@ final class SystemdMachines implements AutoCloseable {
     String startDiscovery() {
         String base = "http://" + subnet + FIRST_HOST + ":8087";
         Container server = create(
+                MACHINE,
                 "discovery",
                 FIRST_HOST,
                 List.of(),
@@ -100,9 +101,9 @@ final class SystemdMachines implements AutoCloseable {
         return subnet + (FIRST_HOST + number);
     }
 
-    /// Boots a machine from a config drive. A drive has no addresses, so `$private_ipv4` is filled in beforehand.
+    /// Boots a machine from a config drive.
     Container boot(int number, String userData) throws IOException {
-        return boot(number, configDrive(number, userData.replace("$private_ipv4", address(number))));
+        return boot(number, configDrive(number, userData));
     }
 
     /// Boots a machine for the first time.
@@ -110,9 +111,18 @@ final class SystemdMachines implements AutoCloseable {
     /// @param number from 1 on, for its name and address
     /// @param files contents by absolute path, written before the boot
     Container boot(int number, Map<String, String> files) throws IOException {
+        return bootImage(MACHINE, number, files);
+    }
+
+    /// Boots a machine whose user-data has to install the package.
+    Container bootWithoutPackage(int number, Map<String, String> files) throws IOException {
+        return bootImage(DEBIAN, number, files);
+    }
+
+    private Container bootImage(String image, int number, Map<String, String> files) throws IOException {
         List<String> options = new ArrayList<>(SYSTEMD);
         options.addAll(List.of("--hostname", hostname(number)));
-        Container machine = create(hostname(number), FIRST_HOST + number, options, "/lib/systemd/systemd");
+        Container machine = create(image, hostname(number), FIRST_HOST + number, options, "/lib/systemd/systemd");
         // distinct in its first digits, as programs shorten it
         machine.write(Map.of("/etc/machine-id", "%08x".formatted(number).repeat(4) + "\n"));
         machine.write(files);
@@ -165,13 +175,13 @@ final class SystemdMachines implements AutoCloseable {
                 .orElseThrow(() -> new IOException("every network of " + TEST_RANGE + "0.0/16 is in use here"));
     }
 
-    private Container create(String name, int host, List<String> options, String... command) {
+    private Container create(String image, String name, int host, List<String> options, String... command) {
         Container container = new Container(docker, "muster-" + name);
         containers.add(container);
         List<String> line = new ArrayList<>(
                 List.of("create", "--name", container.name(), "--network", NETWORK, "--ip", subnet + host));
         line.addAll(options);
-        line.add(MACHINE);
+        line.add(image);
         line.addAll(List.of(command));
         docker.run(line.toArray(String[]::new));
         return container;
