@@ -8,9 +8,11 @@ import io.muster.bench.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// Machines with a real systemd boot from config drives and become a cluster, which they stay.
@@ -22,18 +24,19 @@ class SystemdClusterIT extends OnSystemdMachines {
     private static final String ETCDCTL = "/opt/muster/bin/etcdctl";
     private static final String MEMBERS = ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
 
-    /// Every file that user-data can lead to and that outlives a boot, with its mode, owner, time and size.
-    private static final String FILES = "find /etc /home /var/lib/coreos-cloudinit -type f"
-            + " ! -name boot-report.json ! -name resolv.conf ! -name hosts ! -name hostname"
-            + " -printf '%p %m %u %g %T@ %s\\n' | sort";
-
-    /// And what this boot is like: its drop-ins, its services and when they were started.
-    private static final String STATE = FILES + "; find /run/systemd/system -type f -printf '%p %T@\\n' | sort;"
+    /// The drop-ins of this boot, its services and when they were started.
+    private static final String STATE = "find /run/systemd/system -type f -printf '%p %T@\\n' | sort;"
             + " systemctl show -P MainPID -P ActiveEnterTimestampMonotonic etcd2.service hello.service";
+
+    /// What the document names, directly or through its accounts, and two files of systemd.
+    private static final String NAMED = "/etc/(machine-id|mtab|muster/secret|coreos/update.conf|sudoers.d/muster-core"
+            + "|(passwd|group|shadow|gshadow|subuid|subgid)-?|systemd/system/.*(hello|etcd2).service)"
+            + "|/home/(joe|core/.ssh)/.*";
+
     private static final String USER_DATA = """
             #cloud-config
             ssh_authorized_keys:
-              - ssh-ed25519 AAAA user@data
+              - %s
             write_files:
               - path: /etc/muster/secret
                 permissions: "0600"
@@ -48,8 +51,12 @@ class SystemdClusterIT extends OnSystemdMachines {
                 discovery: %s
                 initial-advertise-peer-urls: http://$private_ipv4:2380
                 advertise-client-urls: http://$private_ipv4:2379
-                listen-client-urls: http://0.0.0.0:2379
+                listen-client-urls: http://0.0.0.0:2379,http://0.0.0.0:4001
                 listen-peer-urls: http://$private_ipv4:2380
+              fleet:
+                public-ip: $private_ipv4
+              update:
+                reboot-strategy: etcd-lock
               units:
                 - name: hello.service
                   enable: true
@@ -63,6 +70,9 @@ class SystemdClusterIT extends OnSystemdMachines {
                 - name: hello.service
                   command: start
                 - name: etcd2.service
+                  enable: true
+                  command: start
+                - name: fleet.service
                   command: start
             """;
 
@@ -70,20 +80,27 @@ class SystemdClusterIT extends OnSystemdMachines {
     void machinesBecomeAClusterAndStayIt() throws IOException {
         String base = machines.startDiscovery();
         String token = machines.newToken(base, SIZE);
-        List<Container> members = bootWhileDiscoveryIsAway(USER_DATA.formatted(token));
-        members.forEach(SystemdClusterIT::awaitHealthy);
+        Guides guides = new Guides(machines);
+        String userData = USER_DATA.formatted(guides.publicKey(), token);
+        List<Container> members = bootWhileDiscoveryIsAway(userData);
+        RebootCheck.awaitCluster(members);
         Container first = members.getFirst();
         Container last = members.getLast();
         assertEquals("hello", first.shell(ETCDCTL + " set /greeting hello"));
         assertEquals("hello", last.shell(ETCDCTL + " get --quorum /greeting"));
 
-        theMachineIsWhatItsFileSays(first);
+        theMachineIsWhatItsFileSays(first, guides.publicKey());
+        members.forEach(this::onlyNamedFilesDifferFromTheImage);
         everyBootIsToldOnThePage(token);
         aSecondRunChangesNothing(first);
         aFileIsAppliedByItsUnit(first);
-        aRebootChangesNothing(first, last);
+        guides.followEtcd();
+        guides.followFleet();
+        guides.followLocksmith();
+        RebootCheck.run(machines, members);
+        guides.checkAfterReboot();
         aMachineThatLostItsDataBeginsNoSecondCluster(first, last);
-        aMachineTooManyStandsInFrontOfTheOthers(USER_DATA.formatted(token), last);
+        aMachineTooManyStandsInFrontOfTheOthers(userData, last);
     }
 
     /// Their members give up, and are started again until the discovery service is there.
@@ -93,54 +110,30 @@ class SystemdClusterIT extends OnSystemdMachines {
         for (int i = 1; i <= SIZE; i++) {
             members.add(machines.boot(i, userData));
         }
-        members.forEach(SystemdClusterIT::awaitBoot);
+        members.forEach(Container::awaitSystemd);
         awaitRestart(members.getFirst());
         docker.run("unpause", machines.discovery().name());
         return members;
     }
 
-    private static void awaitBoot(Container machine) {
-        await(
-                machine,
-                "systemd of " + machine.name(),
-                () -> machine.exec("systemctl", "is-system-running").output().strip(),
-                state -> !state.isEmpty() && !state.equals("offline"));
-        Command status = machine.exec(AGENT, "status", "--wait");
-        assertEquals(0, status.exitCode(), () -> status.output() + machine.journal());
-        assertTrue(status.output().startsWith("applied    from config drive /media/configdrive"), status.output());
-    }
-
     private static void awaitRestart(Container machine) {
-        await(
-                machine,
-                "another start of the member of " + machine.name(),
-                () -> machine.shell("systemctl show -P NRestarts etcd2.service"),
-                times -> !times.equals("0"));
+        machine.await("systemctl show -P NRestarts etcd2.service", times -> times.matches("[1-9][0-9]*"));
     }
 
-    /// All members are, as the member of this machine sees it.
-    private static void awaitHealthy(Container machine) {
-        await(
-                machine,
-                "the cluster as " + machine.name() + " sees it",
-                () -> machine.exec(ETCDCTL, "cluster-health").output(),
-                told -> told.contains("cluster is healthy") && told.lines().count() == SIZE + 1);
+    private void onlyNamedFilesDifferFromTheImage(Container machine) {
+        String changed = docker.run("diff", machine.name())
+                .lines()
+                .map(line -> line.substring(2))
+                .filter(path -> path.matches("/(etc|home|opt|root|srv|usr)/.*") && !path.matches(NAMED))
+                .collect(Collectors.joining(" "));
+        assertEquals("", machine.shell("for path in " + changed + "; do [ -d $path ] || echo $path; done"));
     }
 
-    /// Waits for an answer from a machine; what its journal says goes into the failure.
-    private static void await(Container machine, String what, Callable<String> question, Predicate<String> wanted) {
-        try {
-            Eventually.await(what, LIMIT, question, wanted);
-        } catch (IllegalStateException e) {
-            throw new AssertionError(e.getMessage() + "\n" + machine.journal(), e);
-        }
-    }
-
-    private static void theMachineIsWhatItsFileSays(Container machine) {
+    private static void theMachineIsWhatItsFileSays(Container machine, String key) {
+        String status = machine.shell(AGENT + " status");
+        assertTrue(status.startsWith("applied    from config drive /media/configdrive"), status);
         assertEquals("600 etcd etcd", machine.shell("stat -c '%a %U %G' /etc/muster/secret"));
-        assertEquals(
-                "ssh-ed25519 AAAA user@data\nssh-ed25519 BBBB meta@drive",
-                machine.shell("cat /home/core/.ssh/authorized_keys"));
+        assertEquals(key + "\nssh-ed25519 BBBB meta@drive", machine.shell("cat /home/core/.ssh/authorized_keys"));
         assertEquals("active", machine.shell("systemctl is-active hello.service"));
         assertEquals("enabled", machine.shell("systemctl is-enabled hello.service"));
         assertEquals("active", machine.shell("systemctl is-active etcd2.service"));
@@ -163,6 +156,7 @@ class SystemdClusterIT extends OnSystemdMachines {
 
     private static void aSecondRunChangesNothing(Container machine) {
         String before = machine.shell(STATE);
+        Set<String> files = RebootCheck.files(machine);
 
         String plan = machine.shell(AGENT + " plan --from-configdrive /media/configdrive");
         assertFalse(plan.contains("change "), plan);
@@ -170,6 +164,7 @@ class SystemdClusterIT extends OnSystemdMachines {
 
         assertFalse(again.contains("done "), again);
         assertEquals(before, machine.shell(STATE));
+        assertEquals(files, RebootCheck.files(machine));
     }
 
     /// Under the name that CoreOS machines know it by.
@@ -179,19 +174,6 @@ class SystemdClusterIT extends OnSystemdMachines {
         machine.shell("systemctl start user-cloudinit@run-data.service");
 
         assertEquals("there", machine.shell("cat /run/late"));
-    }
-
-    private void aRebootChangesNothing(Container machine, Container other) {
-        String before = machine.shell(FILES);
-        String known = other.shell(MEMBERS);
-
-        docker.run("restart", machine.name());
-
-        awaitBoot(machine);
-        awaitHealthy(machine);
-        assertEquals(before, machine.shell(FILES));
-        assertEquals(known, other.shell(MEMBERS));
-        assertEquals("hello", machine.shell(ETCDCTL + " get --quorum /greeting"));
     }
 
     /// It is started again and again, to no effect but the original's advice.
@@ -207,19 +189,17 @@ class SystemdClusterIT extends OnSystemdMachines {
         assertEquals(known, other.shell(MEMBERS));
         machine.shell("systemctl stop etcd2.service && rm -r /var/lib/etcd2 && mv /var/lib/lost /var/lib/etcd2"
                 + " && systemctl start etcd2.service");
-        awaitHealthy(machine);
+        machine.await(ETCDCTL + " get --quorum /greeting", "hello"::equals);
     }
 
     private void aMachineTooManyStandsInFrontOfTheOthers(String userData, Container other) throws IOException {
         String known = other.shell(MEMBERS);
-        Container machine = machines.boot(SIZE + 1, userData);
-        awaitBoot(machine);
+        // this one learns its address as on CoreOS
+        Map<String, String> files = new HashMap<>(SystemdMachines.configDrive(SIZE + 1, userData));
+        files.put("/etc/environment", "COREOS_PRIVATE_IPV4=" + machines.address(SIZE + 1) + "\n");
+        Container machine = machines.boot(SIZE + 1, files);
 
-        await(
-                machine,
-                "an answer of the cluster through " + machine.name(),
-                () -> machine.exec(ETCDCTL, "get", "/greeting").output(),
-                "hello\n"::equals);
+        machine.await(ETCDCTL + " get /greeting", "hello"::equals);
 
         assertEquals(known, other.shell(MEMBERS));
     }
