@@ -7,16 +7,15 @@ import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the machine's key alive, and so knows whether there is a keyspace.
 final class Presence {
-    /// The file in the units directory whose modification time is the last renewal.
+    /// The file in the units directory with the time of the last renewal. On Linux, all processes share the clock of
+    /// `System.nanoTime`, and setting the date does not move it.
     static final String STAMP = ".renewed";
 
     private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
@@ -33,8 +32,7 @@ final class Presence {
     private int failures;
     private long renewed = System.nanoTime();
 
-    /// @param stamp where to record renewals, so that a daemon that restarts during an outage knows when its key
-    // expires
+    /// @param stamp where to record renewals, for a daemon that restarts during an outage
     Presence(Machines machines, Machine machine, boolean engineDisabled, Duration ttl, Optional<Path> stamp) {
         this.stamp = stamp;
         this.machines = machines;
@@ -59,7 +57,7 @@ final class Presence {
             count(0);
             setRenewed(asked);
             announced = true;
-            stamp.ifPresent(this::writeStamp);
+            stamp.ifPresent(file -> writeStamp(file, asked));
             if (leaving) {
                 machines.announceLeaving(machine.id(), ttl);
             }
@@ -73,11 +71,10 @@ final class Presence {
         }
     }
 
-    private void writeStamp(Path file) {
+    private void writeStamp(Path file, long nanos) {
         try {
             Files.createDirectories(file.resolveSibling(""));
-            Files.writeString(file, "");
-            Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(age())));
+            Files.writeString(file, Long.toString(nanos));
         } catch (IOException e) {
             LOG.warn("cannot record the renewal: {}", Reason.of(file, e));
         }
@@ -85,8 +82,10 @@ final class Presence {
 
     private void readStamp(Path file) {
         try {
-            Duration age = Duration.between(Files.getLastModifiedTime(file).toInstant(), Instant.now());
-            setRenewed(System.nanoTime() - Math.max(age.toNanos(), age().toNanos()));
+            long age = System.nanoTime() - Long.parseLong(Files.readString(file));
+            setRenewed(System.nanoTime() - Math.max(age, age().toNanos()));
+        } catch (NumberFormatException e) {
+            LOG.debug("{} is incomplete", file);
         } catch (IOException e) {
             LOG.debug("no earlier renewal: {}", Reason.of(file, e));
         }
