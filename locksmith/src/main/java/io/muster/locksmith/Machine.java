@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// This machine, whose programs do what is asked.
 final class Machine {
-    private static final List<String> MEMBERS = List.of("etcd.service", "etcd2.service");
+    private static final List<String> MEMBERS = List.of("etcd.service", "etcd2.service", "etcd-member.service");
 
     private final Path root;
     private final Map<String, String> environment;

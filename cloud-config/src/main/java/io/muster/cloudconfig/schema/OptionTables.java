@@ -33,6 +33,7 @@ final class OptionTables {
                 text("agent_ttl", "time without a heartbeat after which a machine counts as lost, such as 30s"),
                 text("authorized_keys_file", "keys that may log in to fleet's own ssh"),
                 flag("disable_engine", "takes no part in scheduling"),
+                flag("disable_remote_journal", "refuses journal and status requests from other machines"),
                 fraction("engine_reconcile_interval", "seconds between two rounds of scheduling"),
                 text("etcd_cafile", "CA certificates for the certificate of etcd"),
                 text("etcd_certfile", "client certificate for etcd"),
