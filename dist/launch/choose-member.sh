@@ -8,6 +8,8 @@ units="etcd2.service etcd.service etcd-member.service"
 # an EnvironmentFile for each started unit: empty for the member, MUSTER_ALIAS_* for an alias
 roles=/run/muster-member
 last=/var/lib/muster/member-unit
+# the unit and data directory of the last configured member
+last_data=/var/lib/muster/member-data
 
 # systemd takes exit codes up to 254 for "skip this unit", which would hide an error here
 trap '[ $? = 0 ] || exit 255' EXIT
@@ -58,9 +60,11 @@ is_configured() {
         grep -qiE '^(ETCD_|-)[^=]*(name|dir|urls|addr|discovery|cluster|peers|proxy|config|file)'
 }
 
-# Prints when its data directory was initialized; fails if it holds no data.
+data_directory() { settings | sed -nE 's/^(ETCD_DATA_DIR|--?data-dir)=//p' | tail -n 1; }
+
+# Prints when its data directory, or $1, was initialized; fails if it holds no data.
 data_created() {
-    directory=$(settings | sed -nE 's/^(ETCD_DATA_DIR|--?data-dir)=//p' | tail -n 1)
+    directory=${1:-$(data_directory)}
     [ "$directory" != /var/lib/muster-etcd ] || directory="$directory /var/lib/etcd" # see own-data.sh
     for place in $directory; do
         for part in member/identity identity member/wal proxy standby log; do
@@ -87,10 +91,24 @@ claim() {
     echo "$((configured & used))$member$((previous & (data | configured)))$configured$data$enabled$age$wanted"
 }
 
+# Options that were lost, or moved to another unit name, must not leave the member's data behind.
+refuse_empty_replacement() {
+    [ -s "$last_data" ] || return 0
+    read -r old_unit old_directory <"$last_data"
+    [ "$old_unit$self_configured" != "${self}1" ] || return 0
+    if data_created >/dev/null || ! data_created "$old_directory" >/dev/null; then return 0; fi
+    [ "$(systemctl show --property=LoadState --value "$old_unit")" != masked ] || return 0
+    echo "<3>$self would start empty, but $old_unit has this machine's data in $old_directory;" \
+        "restore its options or set that data directory, or remove $last_data to start a new member"
+    exit 255
+}
+
 become_member() {
+    refuse_empty_replacement
     : >"$roles/$self"
     # a full disk must not keep the member from starting
     was_member || { mkdir -p "${last%/*}" && echo "$self" >"$last"; } || true
+    [ "$self_configured" = 0 ] || echo "$self $(data_directory)" >"$last_data" || true
     exec 9>&-
     for other in $running; do
         echo "$self is configured and replaces $other, which runs without options"

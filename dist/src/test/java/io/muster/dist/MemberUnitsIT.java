@@ -129,6 +129,13 @@ class MemberUnitsIT extends OnStockDebian {
         reboot();
         assertMember("etcd2");
         assertEquals("active", machine.shell("systemctl is-active client@etcd"));
+
+        // the options move to a name that has no data
+        machine.shell("rm -r /var/lib/muster-etcd/member && sed -i s/etcd2/etcd/ /var/lib/coreos-install/user_data");
+        reboot();
+        machine.await("journalctl -b -u etcd", log -> log.contains("etcd.service would start empty"));
+        machine.await("node-agent status", report -> report.startsWith("failed"));
+        assertEquals("", machine.exec("pgrep", "-x", "etcd").output());
     }
 
     @Test
