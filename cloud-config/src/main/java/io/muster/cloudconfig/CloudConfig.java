@@ -78,6 +78,7 @@ public record CloudConfig(
             @Nullable String passwordHash,
             List<String> authorizedKeys,
             List<KeySource> keySources,
+            boolean restrictsSudo,
             @Nullable String gecos,
             @Nullable String homedir,
             boolean noCreateHome,

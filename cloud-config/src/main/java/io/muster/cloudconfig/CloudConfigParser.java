@@ -13,6 +13,7 @@ import io.muster.cloudconfig.document.YamlScalars;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
 import io.muster.cloudconfig.rules.FileRules;
+import io.muster.cloudconfig.rules.ForeignKeys;
 import io.muster.cloudconfig.rules.IgnoredFileKeys;
 import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.ServiceOptions;
@@ -156,6 +157,7 @@ public final class CloudConfigParser {
                         string(user, "passwd"),
                         keys(user),
                         keySources(user),
+                        user.flag(ForeignKeys.RESTRICTS_SUDO),
                         string(user, "gecos"),
                         string(user, "homedir"),
                         user.flag("no_create_home"),

@@ -123,6 +123,33 @@ class BootConvergenceIT extends OnSystemdMachines {
         assertStatus(machine, 1, "web.service is not running");
 
         scriptsRunInOrderAndKeysAreImported(machine);
+        crashedAndDisabledUnitsAreNoSuccess(machine);
+    }
+
+    private static void crashedAndDisabledUnitsAreNoSuccess(Container machine) throws IOException {
+        String document = """
+                #cloud-config
+                coreos:
+                  units:
+                    - name: app.service
+                      command: start
+                      enable: true
+                      content: "[Service]\\nExecStart=%s\\n[Install]\\nWantedBy=multi-user.target"
+                """;
+        machine.write(Map.of(
+                "/srv/broken",
+                document.formatted("/missing"),
+                "/srv/working",
+                document.formatted("/bin/sleep infinity\\nRestart=always")));
+        assertEquals(1, machine.exec("node-agent", "apply", "/srv/broken").exitCode());
+
+        machine.shell("node-agent apply /srv/working && systemctl kill --signal=KILL app");
+        machine.await(
+                "node-agent status; echo $?",
+                output -> output.contains("restarted after a failure") && output.endsWith("3"));
+
+        machine.shell("systemctl disable app");
+        assertStatus(machine, 1, "app.service is not enabled");
     }
 
     private static void scriptsRunInOrderAndKeysAreImported(Container machine) throws IOException {

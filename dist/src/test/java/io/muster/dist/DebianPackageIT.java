@@ -146,8 +146,9 @@ class DebianPackageIT extends OnStockDebian {
 
         machine.shell("chmod 700 /home/core && systemd-tmpfiles --create muster.conf");
         assertEquals("700", machine.shell("stat -c %a /home/core"));
-        machine.shell("touch /etc/sudoers.d/muster-core && dpkg --purge muster");
-        assertEquals("README", machine.shell("ls /etc/sudoers.d"));
+        machine.shell("printf '#cloud-config\\nssh_authorized_keys: [k]' >/root/keys && node-agent apply /root/keys");
+        machine.shell("su core -c 'sudo -n touch /etc/sudoers.d/muster-own' && dpkg --purge muster");
+        assertEquals("README\nmuster-own", machine.shell("ls /etc/sudoers.d"));
     }
 
     /// Waits until `etcdctl` on the machine says so.

@@ -28,10 +28,11 @@ class SystemdClusterIT extends OnSystemdMachines {
     private static final String STATE = "find /run/systemd/system -type f -printf '%p %T@\\n' | sort;"
             + " systemctl show -P MainPID -P ActiveEnterTimestampMonotonic etcd2.service hello.service";
 
-    /// What the document names, directly or through its accounts, and two files of systemd.
-    private static final String NAMED = "/etc/(machine-id|mtab|muster/secret|coreos/update.conf|sudoers.d/muster-core"
-            + "|(passwd|group|shadow|gshadow|subuid|subgid)-?|systemd/system/.*(hello|etcd2).service)"
-            + "|/home/(joe|core/.ssh)/.*";
+    /// What the document names, directly or through its accounts and placeholders, and two files of systemd.
+    private static final String NAMED =
+            "/etc/(machine-id|environment|mtab|muster/secret|coreos/update.conf|sudoers.d/muster-core"
+                    + "|(passwd|group|shadow|gshadow|subuid|subgid)-?|systemd/system/.*(hello|etcd2).service)"
+                    + "|/home/(joe|core/.ssh)/.*";
 
     private static final String USER_DATA = """
             #cloud-config

@@ -23,12 +23,15 @@ final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailed, IOException, InterruptedException {
-        new LiveRun(
+        BootReport report = new LiveRun(
                         TargetSystem.LIVE,
                         InstantSource.system(),
                         spec.commandLine().getOut())
-                .perform(userData::readForThisSystem, userData.sources())
-                .requireSuccess(userData.sources());
+                .perform(userData::readForThisSystem, userData.sources());
+        report.requireSuccess(userData.sources());
+        if (!userData.sources().ignoresFailure()) {
+            new BootStatus(TargetSystem.LIVE, true).requireStarted(report);
+        }
         return 0;
     }
 }

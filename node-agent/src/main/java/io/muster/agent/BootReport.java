@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.muster.agent.machine.StoredScript;
+import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Step;
 import java.time.InstantSource;
@@ -13,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The report of a boot: a JSON object for programs, lines for people.
@@ -88,7 +90,10 @@ record BootReport(
     BootReport planned(BootRequest request, Plan plan) {
         List<String> lines = request.findings().stream()
                 .map(finding -> finding.line(request.source()))
-                .toList();
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (request.scope() == Scope.COREOS) {
+            lines.addFirst("only the coreos section is applied; the rest is left to cloud-init (see --scope)");
+        }
         Optional<Plan.Member> runs = plan.member();
         String name = runs.map(Plan.Member::name).orElse(null);
         String registry =

@@ -18,6 +18,7 @@ import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Planner;
 import io.muster.cloudconfig.plan.Step;
 import io.muster.cloudconfig.report.Finding;
+import io.muster.cloudconfig.report.FindingCode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -218,6 +219,9 @@ record BootRequest(
     boolean describesServices() {
         return userDataError.isEmpty()
                 && obstacle.isEmpty()
+                && findings.stream()
+                        .noneMatch(finding -> finding.code() == FindingCode.UNKNOWN_KEY
+                                && finding.sentence().endsWith(" in coreos"))
                 && (!config.options().isEmpty() || !config.units().isEmpty());
     }
 

@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import io.muster.agent.datasource.CloudInit;
+import io.muster.agent.datasource.ConfigDrive;
 import io.muster.agent.datasource.Datasource;
 import io.muster.agent.datasource.FetchFailed;
 import io.muster.agent.datasource.FileSource;
@@ -34,7 +35,8 @@ record BootSource(TargetSystem target) {
         if (found.isPresent()
                 && (!cloudInit.isAvailable()
                         || options.scope().equals(Optional.of(Scope.ALL))
-                        || wasAppliedWhole(found.get(), cloudInit))) {
+                        || wasAppliedWhole(found.get(), cloudInit)
+                        || isUnseenDrive(found.get(), cloudInit))) {
             return Optional.of(new Choice(found.get(), options.scopeOf(found.get())));
         }
         if (!cloudInit.isAvailable()) {
@@ -45,7 +47,7 @@ record BootSource(TargetSystem target) {
             return Optional.of(new Choice(own.get(), options.scopeOf(own.get())));
         }
         // cloud-init may have read another drive than the one with the coreos section
-        if (found.isPresent() && hasCoreos(found.get()) && (!options.isEmpty() || !hasCoreos(cloudInit))) {
+        if (found.isPresent() && hasCoreos(found.get()) && (!options.isEmpty() || lacksCoreos(cloudInit))) {
             return Optional.of(new Choice(found.get(), Scope.COREOS));
         }
         return Optional.of(new Choice(cloudInit, options.scopeOf(cloudInit)));
@@ -86,6 +88,20 @@ record BootSource(TargetSystem target) {
                 && !isOnlyForCloudInit(source);
     }
 
+    /// Whether cloud-init only built the image: it is disabled now, and this drive is for another instance.
+    private static boolean isUnseenDrive(Datasource source, CloudInit cloudInit) throws InterruptedException {
+        try {
+            return source instanceof ConfigDrive drive
+                    && !cloudInit.isEnabled()
+                    && drive.userData().length > 0
+                    && !drive.instanceId().equals(cloudInit.instanceId())
+                    && !Arrays.equals(drive.userData(), cloudInit.rawUserData())
+                    && !isOnlyForCloudInit(drive);
+        } catch (FetchFailed e) {
+            return false;
+        }
+    }
+
     /// Applying such user-data again has only ever done damage.
     private static boolean isOnlyForCloudInit(Datasource source) throws InterruptedException {
         UserData data = FetchResult.from(source).data();
@@ -107,6 +123,11 @@ record BootSource(TargetSystem target) {
 
     private static boolean hasCoreos(Datasource source) throws InterruptedException {
         return hasCoreos(FetchResult.from(source).data());
+    }
+
+    private static boolean lacksCoreos(CloudInit cloudInit) throws InterruptedException {
+        FetchResult stored = FetchResult.from(cloudInit);
+        return cloudInit.instanceId().isEmpty() || (stored.userDataError().isEmpty() && !hasCoreos(stored.data()));
     }
 
     private static boolean hasCoreos(UserData data) {

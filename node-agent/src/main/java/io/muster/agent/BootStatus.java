@@ -5,12 +5,16 @@ import io.muster.agent.machine.StepFailed;
 import io.muster.agent.machine.UnitHealth;
 import io.muster.cloudconfig.plan.Step;
 import io.muster.cloudconfig.report.FindingCode;
+import io.muster.cloudconfig.schema.UnitCommand;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -18,6 +22,8 @@ import java.util.Set;
 ///
 /// @param live false below a folder, where only the report is known
 record BootStatus(TargetSystem target, boolean live) {
+    private static final Duration SETTLE_TIME = Duration.ofMillis(500);
+
     static BootStatus below(Path root) {
         TargetSystem target = new TargetSystem(root, TargetSystem.LIVE.host(), TargetSystem.LIVE.workspace());
         return new BootStatus(
@@ -36,6 +42,29 @@ record BootStatus(TargetSystem target, boolean live) {
             if (saved.equals(target.reports().current())) {
                 return Optional.of(assessed);
             }
+        }
+    }
+
+    /// Fails the command when a unit that the run has just started is down again. systemd reports the start of a simple
+    /// service as successful before it executes the program.
+    void requireStarted(BootReport report) throws CommandFailed, IOException, InterruptedException {
+        Map<String, Step.CommandUnit> sent = new LinkedHashMap<>();
+        report.steps().stream()
+                .filter(step -> step.is(StepReport.Result.DONE))
+                .flatMap(step -> step.unitCommand().stream())
+                .forEach(command -> sent.put(command.unit(), command));
+        if (!sent.isEmpty()) {
+            Thread.sleep(SETTLE_TIME);
+        }
+        try {
+            for (Step.CommandUnit command : sent.values()) {
+                if (command.command() != UnitCommand.STOP
+                        && units().of(command, new Health.Good()) instanceof Health.Bad(String why)) {
+                    throw new CommandFailed(why);
+                }
+            }
+        } catch (StepFailed e) {
+            throw new CommandFailed(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -106,6 +135,8 @@ record BootStatus(TargetSystem target, boolean live) {
                         && !step.is(StepReport.Result.SKIPPED)) {
                     checks.add(units().of(command.get(), recorded));
                 }
+            } else if (live && enabled.isPresent() && !step.unsuccessful() && units().isDisabled(enabled.get())) {
+                checks.add(new Health.Bad("%s is not enabled; run systemctl enable %<s".formatted(enabled.get())));
             } else if (live && enabled.isPresent() && !step.unsuccessful() && seen.add(enabled.get())) {
                 checks.add(units().ofEnabled(enabled.get()));
             } else {

@@ -63,6 +63,7 @@ class CloudInitBootTest extends BootFixture {
             strings = {
                 "{'meta_data': {'local-ipv4': 'IP'}}",
                 "{'meta_data': {'local_ipv4': 'IP'}}",
+                "{'meta-data': {'local-ipv4': 'IP'}}",
                 "{'meta_data': {'local-ipv4': ''}, 'ec2_metadata': {'local-ipv4': 'IP'}}",
                 "{'meta_data': {'private-networks': [{'ip': 'IP'}]}}",
                 "{'meta_data':{'imds':{'network':{'interface':[{'ipv4':{'ipAddress':[{'privateIpAddress':'IP'}]}}]}}}}"
@@ -85,6 +86,9 @@ class CloudInitBootTest extends BootFixture {
                 coreos:
                     etcd2:
                         name: i-1
+                        proxy: true
+                    locksmith:
+                        window-start: 845
                     update:
                         reboot-strategy: false
                 ...
@@ -92,6 +96,8 @@ class CloudInitBootTest extends BootFixture {
 
         assertEquals(BootReport.APPLIED, boot().state());
         assertTrue(read(DROP_IN).contains("ETCD_NAME=i-1"));
+        assertTrue(read(DROP_IN).contains("ETCD_PROXY=on"));
+        assertTrue(read(DROP_IN.replace("etcd2", "locksmithd")).contains("START=14:05"));
         assertEquals("REBOOT_STRATEGY=off\n", read("etc/coreos/update.conf"));
     }
 
@@ -114,6 +120,19 @@ class CloudInitBootTest extends BootFixture {
 
         boot();
 
+        assertEquals("new", read("etc/app"));
+    }
+
+    @Test
+    void disabledCloudInitOwnsOnlyTheDriveOfItsInstance() throws Exception {
+        provision("image-build", "#cloud-config\n");
+        write(DRIVE, FILE + MEMBER);
+        write("media/configdrive/openstack/latest/meta_data.json", "{\"uuid\": \"image-build\"}");
+        boot();
+        assertFalse(exists("etc/app"));
+
+        write("media/configdrive/openstack/latest/meta_data.json", "{\"uuid\": \"i-2\"}");
+        boot();
         assertEquals("new", read("etc/app"));
     }
 
@@ -165,6 +184,32 @@ class CloudInitBootTest extends BootFixture {
                         "--strict",
                         "--scope=coreos",
                         disk.resolve("example").toString()));
+    }
+
+    @Test
+    void sectionsThatCloudInitDropsAreKeptOrReported() throws Exception {
+        String part = "--a\nContent-Type: text/cloud-config\n\n";
+        String fleet = "#cloud-config\ncoreos: {fleet: {metadata: a=b}}\n";
+        provision(
+                "i-1",
+                "Content-Type: multipart/mixed; boundary=a\n\n" + part + MEMBER + part + fleet
+                        + "--a\nContent-Type: text/x-include-url\n\nhttp://127.0.0.1/x\n--a--\n");
+        write("var/lib/cloud/instances/i-1/cloud-config.txt", fleet);
+        assertEquals(BootReport.APPLIED, boot().state());
+        assertAdvertises("10.0.0.7");
+
+        write("var/lib/cloud/instances/i-1/cloud-config.txt", "#cloud-config\ncoreos: {update: {group: beta}}\n");
+        assertTrue(boot().message().contains("cloud-init dropped etcd2.advertise_client_urls"));
+    }
+
+    @Test
+    void syntaxThatOnlyCloudInitAcceptsIsReadAsRendered() throws Exception {
+        provision("i-1", "#cloud-config\nfinal_message: \"\\/\"\n" + MEMBER);
+        write("var/lib/cloud/instances/i-1/cloud-config.txt", "#cloud-config\n" + MEMBER);
+
+        boot();
+
+        assertAdvertises("10.0.0.7");
     }
 
     private void provision(String instance, String userData) throws IOException {

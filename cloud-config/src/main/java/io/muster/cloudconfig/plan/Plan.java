@@ -1,7 +1,9 @@
 package io.muster.cloudconfig.plan;
 
 import io.muster.cloudconfig.schema.ServiceOptions;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,6 +27,21 @@ public record Plan(List<Step> steps, Optional<Member> member, String summary) {
     /// The same plan with more steps at its end.
     public Plan then(List<Step> last, String newSummary) {
         return new Plan(Stream.concat(steps.stream(), last.stream()).toList(), member, newSummary);
+    }
+
+    /// The text of each file that the plan writes whole, by path.
+    public Map<String, String> files() {
+        Map<String, String> contents = new HashMap<>();
+        for (Step step : steps) {
+            if (step instanceof Step.PlaceUnit unit) {
+                contents.put(unit.path(), unit.content());
+            } else if (step instanceof Step.PlaceDropIn dropIn) {
+                contents.put(dropIn.path(), dropIn.content());
+            } else if (step instanceof Step.WriteFile file) {
+                contents.put(file.path(), file.content().toString());
+            }
+        }
+        return contents;
     }
 
     /// One line for each step, with its reason.

@@ -69,7 +69,9 @@ public sealed interface Step {
     }
 
     /// Lets an administrator use sudo without a password, as on CoreOS.
-    record GrantSudo(String user, String reason) implements Step {
+    ///
+    /// @param withheld whether the document restricts sudo for the user, which also removes an earlier grant
+    record GrantSudo(String user, boolean withheld, String reason) implements Step {
         @Override
         public String action() {
             return "grant passwordless sudo to " + user;

@@ -1,11 +1,18 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.YamlNode;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
-/// Advice for keys that come from the manuals of cloud-init and Flatcar.
-final class ForeignKeys {
+/// Keys that come from the manuals of cloud-init and Flatcar.
+public final class ForeignKeys {
+    /// The flag of a user whose `sudo` key asks for anything but passwordless sudo.
+    public static final String RESTRICTS_SUDO = "restricts_sudo";
+
+    private static final Pattern UNRESTRICTED = Pattern.compile("ALL=\\(ALL(:ALL)?\\) ?NOPASSWD: ?ALL");
+
     private static final Set<String> CLOUD_INIT = Set.of(
             "apt",
             "bootcmd",
@@ -35,5 +42,14 @@ final class ForeignKeys {
             return Optional.of("coreos-cloudinit replaces the file, Muster appends the content once");
         }
         return Optional.empty();
+    }
+
+    static boolean restrictsSudo(YamlNode.Entry entry, String path) {
+        List<YamlNode> rules = entry.value() instanceof YamlNode.Sequence list ? list.items() : List.of(entry.value());
+        return path.startsWith("users[")
+                && entry.key().equals("sudo")
+                && !(rules.size() == 1
+                        && rules.getFirst() instanceof YamlNode.Scalar rule
+                        && UNRESTRICTED.matcher(rule.value()).matches());
     }
 }

@@ -1,6 +1,8 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.YamlNode;
+import io.muster.cloudconfig.schema.Suggestion;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -22,7 +24,12 @@ public final class IgnoredFileKeys {
         return written.entries().stream().anyMatch(entry -> switch (entry.key()) {
             case APPEND -> asksToAppend(entry);
             case "content" -> !(entry.value() instanceof YamlNode.Scalar);
-            default -> !accepted.contains("content") && !accepted.contains(entry.key());
+            case "source" -> true;
+            default ->
+                !accepted.contains(entry.key())
+                        && (!accepted.contains("content")
+                                || Suggestion.among(List.of(APPEND), entry.key())
+                                        .isPresent());
         });
     }
 

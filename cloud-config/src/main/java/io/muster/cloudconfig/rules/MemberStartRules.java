@@ -23,6 +23,7 @@ final class MemberStartRules {
                         .isPresent())
                 .toList();
         if (members.isEmpty()
+                || startsAnyName(units)
                 || members.stream().anyMatch(section -> isStarted(section, units) || isPulledIn(section, units))
                 || Stream.concat(units.stream(), document.sections("write_files").stream())
                         .flatMap(part -> part.text("content").stream())
@@ -37,6 +38,14 @@ final class MemberStartRules {
                         FindingCode.NOT_STARTED,
                         "coreos.%s has options, and nothing starts %s".formatted(member.key(), member.unit()),
                         "add it to coreos.units with command: start"));
+    }
+
+    /// Each name of the member starts the configured unit.
+    private static boolean startsAnyName(List<Value.Section> units) {
+        return units.stream()
+                .filter(MemberStartRules::isStarted)
+                .flatMap(unit -> unit.text("name").stream())
+                .anyMatch(name -> name.value().matches("etcd(2|-member)?\\.service"));
     }
 
     static boolean isStarted(OptionSection section, List<Value.Section> units) {

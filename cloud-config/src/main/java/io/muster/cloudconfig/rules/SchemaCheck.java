@@ -84,6 +84,9 @@ public final class SchemaCheck {
             SchemaKey key = shape.keys().get(name);
             if (key == null) {
                 unknown(entry, shape, path);
+                if (ForeignKeys.restrictsSudo(entry, path)) {
+                    values.put(ForeignKeys.RESTRICTS_SUDO, new Value.Flag(entry.at(), true));
+                }
                 continue;
             }
             Position first = entry.merged() ? null : seen.putIfAbsent(name, entry.at());

@@ -39,6 +39,12 @@ public record CloudInit(Path root) implements Datasource {
         return false;
     }
 
+    /// Whether cloud-init takes part in this boot.
+    public boolean isEnabled() {
+        return Stream.of("enabled", "status.json", "instance-data.json")
+                .anyMatch(name -> Files.exists(root.resolve("run/cloud-init/" + name)));
+    }
+
     public Optional<String> instanceId() {
         return instance().map(folder -> String.valueOf(folder.getFileName()));
     }
@@ -76,12 +82,10 @@ public record CloudInit(Path root) implements Datasource {
     public byte[] userData() throws FetchFailed, InterruptedException {
         byte[] raw = rawUserData();
         UserData data = UserData.recognise(raw);
-        if (data.parts().stream().anyMatch(UserData.Unrecognised.class::isInstance)) {
-            String rendered = text(stored("cloud-config.txt"));
-            if (mentionsCoreos(rendered)) {
-                // cloud-init's YAML library turns the word off into a boolean
-                return rendered.replaceAll("(?m)^( +reboot[-_]strategy): false$", "$1: 'off'")
-                        .getBytes(StandardCharsets.UTF_8);
+        if (RenderedConfig.isNeededFor(data)) {
+            RenderedConfig rendered = RenderedConfig.of(text(stored("cloud-config.txt")));
+            if (mentionsCoreos(rendered.text()) && rendered.replaces(data)) {
+                return rendered.text().getBytes(StandardCharsets.UTF_8);
             }
         }
         boolean forMuster =

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// OpenStack's config drive, mounted at a folder. It has `openstack/latest/user_data` and `meta_data.json`, and
@@ -43,6 +44,15 @@ public record ConfigDrive(Path folder) implements Datasource {
             }
         });
         return new Metadata(Json.string(data, "hostname"), keys, Addresses.NONE, network(data));
+    }
+
+    /// The instance ID, which cloud-init also uses.
+    public Optional<String> instanceId() throws FetchFailed, InterruptedException {
+        Path file = latest().resolve("meta_data.json");
+        String text = text(tryRead(file));
+        return text.isEmpty()
+                ? Optional.empty()
+                : Optional.ofNullable(Json.string(Json.object(text, file.toString()), "uuid"));
     }
 
     /// The network configuration. Its path must stay below `openstack`, because other files are not part of the

@@ -50,7 +50,8 @@ final class InstanceData {
 
     private static @Nullable String first(JsonNode platform, List<String> pointers, Predicate<String> family) {
         return pointers.stream()
-                .flatMap(pointer -> Stream.of(pointer, pointer.replace('-', '_')))
+                .flatMap(pointer ->
+                        Stream.of(pointer, pointer.replace('-', '_'), pointer.replace("/meta_data/", "/meta-data/")))
                 .flatMap(pointer -> Ip.parse(platform.at(pointer).asText()).stream())
                 .map(Ip::print)
                 .filter(family)

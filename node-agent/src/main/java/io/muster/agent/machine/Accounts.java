@@ -48,11 +48,14 @@ final class Accounts {
         return CoreosAccounts.user(user).isPresent() || users.find(user).isPresent();
     }
 
-    boolean isInGroup(String user, String group) throws IOException, StepFailed {
-        Optional<Line> line = groups.find(group);
-        return line.isPresent()
-                && (line.get().number(2) == ownership(user).gid()
-                        || List.of(line.get().fields().get(3).split(",", -1)).contains(user));
+    List<String> groupsOf(String user) throws IOException, StepFailed {
+        String gid = String.valueOf(ownership(user).gid());
+        return groups.lines().stream()
+                .filter(groups::isAccount)
+                .filter(line -> line.fields().get(2).equals(gid)
+                        || List.of(line.fields().get(3).split(",", -1)).contains(user))
+                .map(Line::name)
+                .toList();
     }
 
     Optional<String> home(String user) throws IOException {

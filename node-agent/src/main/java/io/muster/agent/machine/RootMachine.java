@@ -124,7 +124,7 @@ public final class RootMachine implements Machine {
             case Step.SetPassword password -> changed(accounts.setPassword(password.user(), password.passwordHash()));
             case AuthorizeKeys authorize -> keys.authorize(authorize);
             case Step.ImportKeys _ -> new StepResult.Skipped("keys are not fetched by plan, render or up");
-            case Step.GrantSudo grant -> new Sudoers(root, accounts).grant(grant.user());
+            case Step.GrantSudo grant -> new Sudoers(root, accounts).grant(grant.user(), grant.withheld());
             case Step.AppendFile append -> append(append.file());
             case WriteFile file -> write(file);
             case Step.PlaceUnit unit -> write(unit.path(), Bytes.of(unit.content()), PUBLIC);

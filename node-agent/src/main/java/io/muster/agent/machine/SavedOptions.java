@@ -3,29 +3,35 @@ package io.muster.agent.machine;
 import io.muster.cloudconfig.document.Bytes;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Step;
-import io.muster.cloudconfig.schema.OptionSection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Copies of the drop-ins in /run that hold the options of services. Without them, an enabled member would start with
 /// defaults, and without TLS, after a boot that has no usable user-data.
 public record SavedOptions(Root root, String workspace) {
+    private static final String RUNTIME = "/run/systemd/system/";
+    private static final List<String> FOLDERS = Stream.concat(
+                    JobGraph.MEMBERS.stream(), Stream.of("fleet.service", "locksmithd.service"))
+            .map(unit -> unit + ".d/")
+            .toList();
+
+    /// Saves the drop-ins of a plan that has been performed.
     public void save(Plan plan) throws IOException {
-        for (OptionSection section : OptionSection.values()) {
-            Optional<String> content = dropIn(plan, section);
-            if (content.isPresent()) {
-                root.writeSecret(copy(section), Bytes.of(content.get()));
-            }
+        for (String name : dropIns(plan)) {
+            root.writeSecret(copy(name), Bytes.of(root.read(RUNTIME + name).orElse("")));
         }
     }
 
-    /// Deletes the copies of sections that the user-data no longer has.
+    /// Deletes the copies of drop-ins that the user-data no longer has.
     public void forgetAllBut(Plan plan) throws IOException {
-        for (OptionSection section : OptionSection.values()) {
-            if (dropIn(plan, section).isEmpty()) {
-                root.delete(copy(section));
+        Set<String> kept = dropIns(plan);
+        for (String name : saved()) {
+            if (!kept.contains(name)) {
+                root.delete(copy(name));
             }
         }
     }
@@ -33,11 +39,12 @@ public record SavedOptions(Root root, String workspace) {
     /// The steps that restore each saved drop-in that is missing from /run.
     public List<Step> restoringSteps() throws IOException {
         List<Step> steps = new ArrayList<>();
-        for (OptionSection section : OptionSection.values()) {
-            Optional<String> saved = root.read(copy(section));
-            if (saved.isPresent() && root.read(section.file()).isEmpty()) {
+        for (String name : saved()) {
+            if (root.read(RUNTIME + name).isEmpty()) {
                 steps.add(new Step.PlaceDropIn(
-                        section.file(), saved.get(), "the last applied options, from " + copy(section)));
+                        RUNTIME + name,
+                        root.read(copy(name)).orElse(""),
+                        "the last applied options, from " + copy(name)));
             }
         }
         if (!steps.isEmpty()) {
@@ -46,16 +53,23 @@ public record SavedOptions(Root root, String workspace) {
         return steps;
     }
 
-    private static Optional<String> dropIn(Plan plan, OptionSection section) {
-        return plan.steps().stream()
-                .filter(Step.PlaceDropIn.class::isInstance)
-                .map(Step.PlaceDropIn.class::cast)
-                .filter(dropIn -> dropIn.path().equals(section.file()))
-                .map(Step.PlaceDropIn::content)
-                .findFirst();
+    private static Set<String> dropIns(Plan plan) {
+        return plan.files().keySet().stream()
+                .filter(path -> FOLDERS.stream().anyMatch(folder -> path.startsWith(RUNTIME + folder)))
+                .filter(path -> path.endsWith(".conf"))
+                .map(path -> path.substring(RUNTIME.length()))
+                .collect(Collectors.toSet());
     }
 
-    private String copy(OptionSection section) {
-        return "%s/options/%s.conf".formatted(workspace, section.unit());
+    private List<String> saved() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String folder : FOLDERS) {
+            root.files(copy(folder)).forEach(file -> names.add(folder + file));
+        }
+        return names;
+    }
+
+    private String copy(String name) {
+        return workspace + "/options/" + name;
     }
 }

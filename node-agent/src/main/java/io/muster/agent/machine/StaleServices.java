@@ -8,7 +8,6 @@ import io.muster.cloudconfig.unit.UnitText;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,7 @@ public record StaleServices(Root root, CommandRunner host) {
 
     /// The plan with a restart for each such service that it starts or enables, or that has a section of options.
     public Plan restartIn(Plan plan) throws IOException {
-        Map<String, String> written = written(plan);
+        Map<String, String> written = plan.files();
         Set<String> stale = new LinkedHashSet<>();
         for (String service : managed(plan)) {
             if (hasNewSettings(service, written) && startsEarly(service)) {
@@ -42,20 +41,6 @@ public record StaleServices(Root root, CommandRunner host) {
         }
         stale.forEach(service -> steps.add(new Step.CommandUnit(service, UnitCommand.RESTART, REASON)));
         return new Plan(steps, plan.member(), plan.summary());
-    }
-
-    private static Map<String, String> written(Plan plan) {
-        Map<String, String> contents = new HashMap<>();
-        for (Step step : plan.steps()) {
-            if (step instanceof Step.PlaceUnit unit) {
-                contents.put(unit.path(), unit.content());
-            } else if (step instanceof Step.PlaceDropIn dropIn) {
-                contents.put(dropIn.path(), dropIn.content());
-            } else if (step instanceof Step.WriteFile file) {
-                contents.put(file.path(), file.content().toString());
-            }
-        }
-        return contents;
     }
 
     private static Set<String> managed(Plan plan) {

@@ -50,6 +50,10 @@ final class Systemctl {
                 .collect(Collectors.toSet());
     }
 
+    String property(String name, String unit) throws IOException, StepFailed {
+        return properties(name, unit).getOrDefault(name, "");
+    }
+
     private Map<String, String> properties(String names, String unit) throws IOException, StepFailed {
         Result answer = host.query(List.of("systemctl", "show", "--property=" + names, "--", unit));
         if (!answer.ok()) {

@@ -9,6 +9,9 @@ import java.util.Optional;
 public final class UnitHealth {
     private static final Health GOOD = new Health.Good();
 
+    /// The journal's ID for "Failed with result".
+    private static final String UNIT_FAILED = "d9b373ed55a64feb8242e02dbe79a49c";
+
     private final CommandRunner host;
     private final Systemctl systemd;
 
@@ -34,8 +37,13 @@ public final class UnitHealth {
         if (state.hasFailed()) {
             return failed(unit);
         }
+        if (isMember(unit) && state.isActive() && isAlias(unit) && !isMemberRunning()) {
+            return new Health.Bad("the member behind %s is not running; see systemctl status %<s".formatted(unit));
+        }
         if (state.isActive() || state.awaitsRestart()) {
-            return GOOD;
+            return crashedRecently(unit)
+                    ? new Health.Waiting("%s was restarted after a failure; see journalctl -u %s".formatted(unit, unit))
+                    : GOOD;
         }
         if (state.hasJob() || state.isUp()) {
             return new Health.Waiting("%s is starting%s; see journalctl -u %s"
@@ -45,6 +53,27 @@ public final class UnitHealth {
             return isMemberRunning() ? GOOD : stopped(unit);
         }
         return ofInactive(unit).orElse(recorded);
+    }
+
+    /// A service in a crash loop is active most of the time.
+    private boolean crashedRecently(String unit) throws IOException, StepFailed {
+        return systemd.property("NRestarts", unit).matches("[1-9].*")
+                && !host.query(List.of(
+                                "journalctl",
+                                "--boot",
+                                "--quiet",
+                                "--since=-30s",
+                                "--output=cat",
+                                "_PID=1",
+                                "UNIT=" + unit,
+                                "MESSAGE_ID=" + UNIT_FAILED))
+                        .output()
+                        .isEmpty();
+    }
+
+    public boolean isDisabled(String unit) throws IOException, StepFailed {
+        // systemd caches the property, so the links have the last word
+        return !unit.contains("@.") && !systemd.property("UnitFileState", unit).isEmpty() && !systemd.isEnabled(unit);
     }
 
     /// systemd forgets why a unit is inactive. The journal tells a finished unit from a stopped one.
@@ -107,11 +136,16 @@ public final class UnitHealth {
 
     public boolean isMemberRunning() throws IOException, StepFailed {
         for (String member : JobGraph.MEMBERS) {
-            if (systemd.state(member).isRunning()) {
+            if (systemd.state(member).isRunning() && !isAlias(member)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /// The status text is set by member-alias.sh.
+    private boolean isAlias(String unit) throws IOException, StepFailed {
+        return systemd.property("StatusText", unit).startsWith("alias of ");
     }
 
     public static boolean isMember(String unit) {

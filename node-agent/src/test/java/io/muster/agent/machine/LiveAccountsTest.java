@@ -20,6 +20,7 @@ class LiveAccountsTest {
                 null,
                 List.of(),
                 List.of(),
+                false,
                 null,
                 null,
                 false,

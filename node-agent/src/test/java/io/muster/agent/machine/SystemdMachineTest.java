@@ -132,6 +132,7 @@ class SystemdMachineTest {
                 "$6$hash",
                 List.of(),
                 List.of(),
+                false,
                 "Joe",
                 "/srv/joe",
                 true,

@@ -1,0 +1,70 @@
+package io.muster.agent.datasource;
+
+import io.muster.cloudconfig.CloudConfig;
+import io.muster.cloudconfig.CloudConfigParser;
+import io.muster.cloudconfig.Scope;
+import io.muster.cloudconfig.UserData;
+import io.muster.cloudconfig.document.Addresses;
+import io.muster.cloudconfig.report.FindingCode;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/// The document that cloud-init has rendered and merged from all parts of the user-data.
+record RenderedConfig(String text) {
+    private static final Pattern SWITCH = Pattern.compile("(?m)^( {8}(?:reboot[-_]strategy|proxy)): (true|false)$");
+    private static final Pattern TIME = Pattern.compile("(?m)^( {8}window[-_]start): (\\d{1,4})$");
+
+    /// Undoes what cloud-init's YAML library does to unquoted values: `off` becomes a boolean, and `14:00` minutes.
+    static RenderedConfig of(String stored) {
+        String text =
+                SWITCH.matcher(stored).replaceAll(match -> match.group(2).equals("true") ? "$1: 'on'" : "$1: 'off'");
+        return new RenderedConfig(TIME.matcher(text).replaceAll(match -> {
+            int minutes = Integer.parseInt(match.group(2));
+            return String.format(Locale.ROOT, "$1: '%02d:%02d'", minutes / 60, minutes % 60);
+        }));
+    }
+
+    /// Whether the user-data has parts or syntax that only cloud-init may be able to read.
+    static boolean isNeededFor(UserData raw) {
+        return raw.parts().stream().anyMatch(UserData.Unrecognised.class::isInstance)
+                || parse(raw).report().findings().stream().anyMatch(finding -> finding.code() == FindingCode.SYNTAX);
+    }
+
+    /// Whether to apply this document instead of the raw user-data. By default cloud-init keeps only the last
+    /// `coreos` section, so either can lack settings.
+    boolean replaces(UserData raw) throws FetchFailed {
+        CloudConfigParser.Parsed parsed = parse(new UserData.Document(text));
+        Set<String> rendered = settings(parsed.config());
+        Set<String> plain = settings(parse(raw).config());
+        if (parsed.report().hasErrors() || rendered.containsAll(plain)) {
+            return true;
+        }
+        if (plain.containsAll(rendered)) {
+            return false;
+        }
+        plain.removeAll(rendered);
+        throw new FetchFailed("cloud-init dropped %s when it merged the user-data; put the coreos section in one part"
+                .formatted(String.join(", ", plain)));
+    }
+
+    private static CloudConfigParser.Parsed parse(UserData data) {
+        return CloudConfigParser.parse(data, Scope.COREOS, Addresses.NONE);
+    }
+
+    private static Set<String> settings(CloudConfig config) {
+        Set<String> names = new TreeSet<>();
+        config.options()
+                .forEach((section, options) ->
+                        options.values().keySet().forEach(key -> names.add(section.key() + "." + key)));
+        for (CloudConfig.Unit unit : config.units()) {
+            names.add(unit.name());
+            unit.dropIns().forEach(dropIn -> names.add(unit.name() + ".d/" + dropIn.name()));
+        }
+        if (config.update() != null) {
+            names.add("update");
+        }
+        return names;
+    }
+}
