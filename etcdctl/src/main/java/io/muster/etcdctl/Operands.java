@@ -39,7 +39,8 @@ record Operands(List<String> names) {
     /// Only a value and a program's arguments may look like options.
     void refuseUnknownFlags(Arguments line) throws BadFlag {
         for (int i = 0; i < line.words().size(); i++) {
-            if (line.isUnknownFlag(i) && !(i < max() ? isFreeText(i) : isIgnored(line, i))) {
+            if (line.isUnknownFlag(i)
+                    && !(i < max() ? isFreeText(i, line.words().get(i)) : isIgnored(line, i))) {
                 throw BadFlag.unknown(line.words().get(i));
             }
         }
@@ -59,9 +60,11 @@ record Operands(List<String> names) {
         }
     }
 
-    private boolean isFreeText(int position) {
+    private boolean isFreeText(int position, String word) {
         String name = names.get(Math.min(position, names.size() - 1));
-        return name.equals("<value>") || name.equals("[arguments...]");
+        boolean value = name.equals("<value>") || name.equals("[value]");
+        // a misspelled long option must not overwrite a key
+        return (value && !word.matches("(?s)--[a-zA-Z][\\w-]*(=.*)?")) || name.equals("[arguments...]");
     }
 
     private static boolean isIgnored(Arguments line, int position) {

@@ -104,6 +104,8 @@ class StrictParsingTest {
         assertInert(1, "'/b'", "import --data-dir=data /a /b");
         assertInert(1, "one source", "import --data-dir=data --snap=store");
         assertInert(1, "--fromat", "export --to=" + directory.resolve("keys.json") + " --fromat=yaml");
+        assertInert(1, "--swap-with-valeu", "set --ttl 50 /k --swap-with-valeu=x");
+        assertInert(1, "--tll", "elect e --tll=5 true");
         assertInert(1, "enabel", "auth enabel");
         assertInert(1, "jsno", "-o jsno rm /a");
     }
@@ -127,6 +129,8 @@ class StrictParsingTest {
     void valuesAndProgramArgumentsMayBeginWithADash() {
         assertEquals(new CommandLine(0, "-Xmx1g\n", ""), run("set --ttl 60 /a -Xmx1g"));
         assertEquals(new CommandLine(0, "--help\n", ""), run("set /a -- --help"));
+        assertEquals(0, run("set --ttl 60 /a -----BEGIN").exitCode());
+        assertEquals(0, run("elect e -1 test -h = -h").exitCode());
         assertEquals(0, run("lock name --ttl 77 test -h = -h").exitCode());
         assertTrue(member.requests().stream().anyMatch(request -> request.contains("ttl=77")));
     }

@@ -35,7 +35,8 @@ public final class Arguments {
     }
 
     /// Reads the flags of an etcdctl verb. As in 2.3.8, an unknown flag after a word is a word itself if the line
-    /// begins with a known flag. The caller must check these: see [#isUnknownFlag].
+    /// begins with a known flag, or if it is the value before a program. The caller must check these: see
+    /// [#isUnknownFlag].
     ///
     /// @param programAt the position of the word that names a program to run, which ends the flags
     public static Arguments ofVerb(List<Flag> flags, List<String> line, int programAt) throws BadFlag {
@@ -100,7 +101,8 @@ public final class Arguments {
             int equals = word.indexOf('=', start);
             String name = equals < 0 ? word.substring(start) : word.substring(start, equals);
             Flag flag = named(flags, name);
-            if (flag == null && flagsFirst && keepUnknown) {
+            boolean precedesProgram = !words.isEmpty() && words.size() == lastWord - 1;
+            if (flag == null && (flagsFirst || precedesProgram) && keepUnknown) {
                 unknownFlags.add(words.size());
                 words.add(word);
                 continue;
