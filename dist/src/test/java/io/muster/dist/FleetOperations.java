@@ -47,7 +47,11 @@ record FleetOperations(List<Container> nodes) {
                 "looping",
                 "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/sleep 0.3\nRestart=always\nRestartSec=0\n",
                 "systemd restarted it");
-        fleetctl("destroy needy misspelt missing looping");
+        startFails(
+                "dependent",
+                "[Unit]\nRequisite=rescue.service\nAfter=rescue.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n",
+                "it requires failed");
+        fleetctl("destroy dependent needy misspelt missing looping");
     }
 
     private void startFails(String unit, String text, String cause) throws IOException {

@@ -104,9 +104,14 @@ final class StateVerbs {
         List<String> created = new Creation(session, state).run(given);
         List<String> changed = new ArrayList<>();
         List<StoredUnit> unchanged = new ArrayList<>();
+        List<StoredUnit> global = new ArrayList<>();
         for (String name : given.stream().map(UnitArgument::name).distinct().toList()) {
             StoredUnit unit =
                     session.fleet().unit(name).orElseThrow(() -> new IOException("unable to find unit " + name));
+            boolean rollsOut = unit.desired() == state && created.contains(name);
+            if (unit.isGlobal() && !rollsOut) {
+                global.add(unit);
+            }
             if (unit.desired() == state && !created.contains(name)) {
                 unchanged.add(unit);
             } else if (change(session, unit, state, verb)) {
@@ -129,6 +134,7 @@ final class StateVerbs {
             for (StoredUnit unit : unchanged) {
                 checkLaunched(session, unit);
             }
+            GlobalStart.check(session, global);
         }
         return 0;
     }

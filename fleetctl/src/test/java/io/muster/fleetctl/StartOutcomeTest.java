@@ -89,6 +89,22 @@ class StartOutcomeTest extends WithCluster {
     }
 
     @Test
+    void failedGlobalUnitFailsStart() throws IOException {
+        CommandLine result =
+                run("start", file("g.service", "[Service]\nExecStart=/bin/false\n[X-Fleet]\nGlobal=true\n"));
+        assertEquals(1, result.exitCode());
+        assertEquals("Unit g.service \nTriggered global unit g.service start\n", result.out());
+        assertTrue(result.err().contains("10.0.0.2: it is failed"), result.err());
+    }
+
+    @Test
+    void globalUnitThatFitsNowhereGetsWarning() throws IOException {
+        CommandLine result = run("start", file("g.service", SLEEPER + "[X-Fleet]\nGlobal=true\nMachineMetadata=a=b\n"));
+        assertEquals(0, result.exitCode());
+        assertTrue(result.err().contains("No machine fits"), result.err());
+    }
+
+    @Test
     void restartStartsLoadedUnit() throws IOException {
         run("load", file("a.service", SLEEPER));
         check(0, "Unit a.service launched on 0a1b2c3d.../10.0.0.1\n", "", "restart", "a");

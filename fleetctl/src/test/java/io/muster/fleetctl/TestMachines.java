@@ -42,6 +42,9 @@ final class TestMachines {
                 forget();
                 place();
                 registry.units().forEach(unit -> unit.machine().ifPresent(machine -> run(unit, machine)));
+                registry.units().stream()
+                        .filter(unit -> unit.isGlobal() && unit.desired() == TargetState.LAUNCHED)
+                        .forEach(unit -> machines.list().forEach(machine -> settle(unit, machine.id())));
             }
             steps = false;
         }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -23,6 +24,7 @@ public final class MemorySystemd implements Systemd {
     private final List<String> calls = new ArrayList<>();
     private final Set<String> refused = new HashSet<>();
     private final Set<String> masked = new HashSet<>();
+    private final Set<String> failedDependency = new HashSet<>();
     private final Set<String> slow = new HashSet<>();
     private final Map<String, Long> restarts = new HashMap<>();
 
@@ -95,6 +97,18 @@ public final class MemorySystemd implements Systemd {
             throw new IOException("Unit " + unit + " is masked.");
         }
         change("start", unit, new Activity("loaded", "active", "running"));
+        if (failedDependency.contains(unit)) {
+            end(unit);
+        }
+    }
+
+    synchronized void failDependencyOf(String unit) {
+        failedDependency.add(unit);
+    }
+
+    @Override
+    public synchronized Optional<String> startFailure(String unit) {
+        return failedDependency.contains(unit) ? Optional.of("a dependency failed") : Optional.empty();
     }
 
     @Override

@@ -240,6 +240,13 @@ class SafetyTest {
     }
 
     @Test
+    void failedStartJobIsPublished() {
+        first.failDependencyOf(UNIT);
+        put(UNIT, "MachineID=m1");
+        awaitStatus(UNIT, status -> !status.isUp() && status.problem().contains("dependency"));
+    }
+
+    @Test
     void metadataChangeWakesAgent() {
         launch(UNIT, "Global=true\nMachineMetadata=disk=ssd", first);
         // both changes within one wait, which is no longer than the interval of an idle agent

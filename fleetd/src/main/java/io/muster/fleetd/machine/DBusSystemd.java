@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.freedesktop.dbus.exceptions.DBusException;
 import org.freedesktop.dbus.messages.Error;
@@ -37,6 +38,7 @@ public final class DBusSystemd implements Systemd {
     private final String socket;
     private final Duration timeout;
     private final Printer printer;
+    private final StartJobs jobs = new StartJobs();
     private @Nullable MessageBus bus;
 
     /// @param user whether to use the systemd of the user, not that of the machine
@@ -82,13 +84,20 @@ public final class DBusSystemd implements Systemd {
     }
 
     @Override
-    public void start(String unit) throws IOException {
+    public synchronized void start(String unit) throws IOException {
         ask("StartUnit", "ss", unit, REPLACE);
+        jobs.watch(unit);
+    }
+
+    @Override
+    public Optional<String> startFailure(String unit) {
+        return jobs.failure(unit);
     }
 
     @Override
     public void stop(String unit) throws IOException {
         undo("StopUnit", "ss", unit, REPLACE);
+        jobs.forget(unit);
     }
 
     @Override
@@ -113,7 +122,7 @@ public final class DBusSystemd implements Systemd {
     }
 
     @Override
-    public Map<String, Activity> activities(Collection<String> units) throws IOException {
+    public synchronized Map<String, Activity> activities(Collection<String> units) throws IOException {
         Map<String, Activity> activities = new TreeMap<>();
         for (Object unit : (List<?>) ask("ListUnitsByNames", "as", List.copyOf(units))[0]) {
             Object[] fields = (Object[]) unit;
@@ -121,6 +130,9 @@ public final class DBusSystemd implements Systemd {
                 var activity = new Activity(fields[2].toString(), fields[3].toString(), fields[4].toString());
                 boolean queued = !activity.isUp() && fields[8].toString().endsWith("start");
                 activities.put(fields[0].toString(), queued ? Activity.QUEUED : activity);
+                if (queued || activity.isUp()) {
+                    jobs.clear(fields[0].toString());
+                }
             }
         }
         return activities;
@@ -174,6 +186,7 @@ public final class DBusSystemd implements Systemd {
         }
         MessageBus fresh = MessageBus.connect(socket, timeout);
         bus = fresh;
+        jobs.subscribe(fresh);
         return fresh.callAt(SYSTEMD, path, type, method, signature, List.of(arguments));
     }
 }

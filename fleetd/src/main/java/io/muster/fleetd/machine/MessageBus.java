@@ -29,6 +29,11 @@ final class MessageBus implements AutoCloseable {
     private final Duration timeout;
     private final InputStreamMessageReader reader;
     private final OutputStreamMessageWriter writer;
+    private SignalListener listener = _ -> {};
+
+    interface SignalListener {
+        void accept(Message signal) throws DBusException;
+    }
 
     private MessageBus(SocketChannel channel, Duration timeout) {
         this.timeout = timeout;
@@ -76,6 +81,11 @@ final class MessageBus implements AutoCloseable {
         return line.toString();
     }
 
+    /// Sets the listener for the signals that are read while a call waits for its reply.
+    void onSignal(SignalListener listener) {
+        this.listener = listener;
+    }
+
     /// Calls a method of the service's main object, and returns the reply, which may be an error.
     Message call(String service, String type, String method, String signature, Object... arguments)
             throws IOException, DBusException {
@@ -95,6 +105,7 @@ final class MessageBus implements AutoCloseable {
             Message reply = read();
             // the bus sends signals unasked
             while (reply.getReplySerial() != call.getSerial()) {
+                listener.accept(reply);
                 reply = read();
             }
             return reply;

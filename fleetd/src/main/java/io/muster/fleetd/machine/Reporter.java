@@ -61,8 +61,10 @@ final class Reporter {
             Systemd.Activity activity = activities.get(unit);
             Problem problem = problems.get(unit);
             if (activity != null) {
-                String crash = crashing.contains(unit) ? "it exited after its start and systemd restarted it" : "";
-                statuses.put(unit, status(unit, file.hash(), activity, problem == null ? crash : problem.text));
+                String failure = crashing.contains(unit)
+                        ? "it exited after its start and systemd restarted it"
+                        : systemd.startFailure(unit).orElse("");
+                statuses.put(unit, status(unit, file.hash(), activity, problem == null ? failure : problem.text));
             }
         });
         statuses.forEach((unit, status) -> report(status, started.contains(unit)));

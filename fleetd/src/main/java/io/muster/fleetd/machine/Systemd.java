@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// What the agent needs of systemd. Every method throws an IOException with the cause when systemd refuses.
@@ -40,6 +41,9 @@ public interface Systemd {
 
     /// Begins to start a unit, without waiting for it.
     void start(String unit) throws IOException;
+
+    /// Why the last start ended before the unit ran, as of the last call of [#activities].
+    Optional<String> startFailure(String unit);
 
     /// Begins to stop a unit, without waiting for it.
     void stop(String unit) throws IOException;
