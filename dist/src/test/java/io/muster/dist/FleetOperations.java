@@ -23,6 +23,8 @@ record FleetOperations(List<Container> nodes) {
             """;
 
     private static final String SLEEP = "[Service]\nExecStart=/bin/sleep infinity\n";
+    private static final String FAILED_DEPENDENCY =
+            "[Unit]\nRequisite=rescue.service\nAfter=rescue.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n";
     private static final String GLOBAL = "[X-Fleet]\nGlobal=true\n";
 
     void run() throws IOException {
@@ -47,10 +49,7 @@ record FleetOperations(List<Container> nodes) {
                 "looping",
                 "[Unit]\nStartLimitIntervalSec=0\n[Service]\nExecStart=/bin/sleep 0.3\nRestart=always\nRestartSec=0\n",
                 "systemd restarted it");
-        startFails(
-                "dependent",
-                "[Unit]\nRequisite=rescue.service\nAfter=rescue.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n",
-                "it requires failed");
+        startFails("dependent", FAILED_DEPENDENCY, "it requires failed");
         fleetctl("destroy dependent needy misspelt missing looping");
     }
 
@@ -65,12 +64,8 @@ record FleetOperations(List<Container> nodes) {
         write("router", SLEEP + GLOBAL);
         fleetctl("start router");
         nodes.forEach(node -> node.await("systemctl is-active router", "active"::equals));
-        write("router", "[Service]\nExecStart=/bin/absent\n" + GLOBAL);
-        fleetctl("start --replace router");
-        for (Container node : others(nodes.getFirst())) {
-            node.await("journalctl -u fleet", log -> log.contains("rollout halted"));
-            node.shell("systemctl is-active router && grep infinity /run/fleet/units/router.service");
-        }
+        rolloutHalts("[Service]\nExecStart=/bin/absent\n", "it is failed");
+        rolloutHalts(FAILED_DEPENDENCY, "it requires failed");
         write("router", SLEEP + "ExecStartPre=/bin/sh -c \"date +%%s%%N >/run/fixed\"\n" + GLOBAL);
         fleetctl("start --replace router");
         nodes.getLast().await("cat /run/fixed", time -> !time.isEmpty());
@@ -78,6 +73,15 @@ record FleetOperations(List<Container> nodes) {
                 nodes.stream().map(node -> node.shell("cat /run/fixed")).toList();
         assertEquals(times.stream().sorted().toList(), times);
         fleetctl("destroy router");
+    }
+
+    private void rolloutHalts(String text, String cause) throws IOException {
+        write("router", text + GLOBAL);
+        fleetctl("start --replace router");
+        for (Container node : others(nodes.getFirst())) {
+            node.await("journalctl -u fleet | grep 'rollout halted'", log -> log.contains(cause));
+            node.shell("systemctl is-active router && grep infinity /run/fleet/units/router.service");
+        }
     }
 
     private void drainWaitsForSlowStop() {
