@@ -16,9 +16,7 @@ import io.muster.keyspace.Key;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -199,9 +197,9 @@ class SafetyTest {
         first.stopSlowly(UNIT);
         launch(UNIT, "", first);
         firstNode.halt();
-        Files.setLastModifiedTime(
+        Files.writeString(
                 directory.resolve("m1/.renewed"),
-                FileTime.from(Instant.now().minus(TTL).plusSeconds(29)));
+                Long.toString(System.nanoTime() - TTL.minusSeconds(29).toNanos()));
         KeyspaceClient cutOff = etcd.client();
         cutOff.close();
         node("m1", first, cutOff);
