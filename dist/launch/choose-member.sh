@@ -95,7 +95,10 @@ claim() {
 refuse_empty_replacement() {
     [ -s "$last_data" ] || return 0
     read -r old_unit old_directory <"$last_data"
-    [ "$old_unit$self_configured" != "${self}1" ] || return 0
+    case $(data_directory) in
+    /var/lib/etcd2 | /var/lib/muster-etcd) ;;
+    *) [ "$old_unit" != "$self" ] || return 0 ;; # another directory was named on purpose
+    esac
     if data_created >/dev/null || ! data_created "$old_directory" >/dev/null; then return 0; fi
     [ "$(systemctl show --property=LoadState --value "$old_unit")" != masked ] || return 0
     echo "<3>$self would start empty, but $old_unit has this machine's data in $old_directory;" \
@@ -103,7 +106,23 @@ refuse_empty_replacement() {
     exit 255
 }
 
+# Without its disk, the member would start empty below the mount point.
+refuse_unmounted_directory() {
+    ! data_created >/dev/null || return 0
+    path=$(data_directory)
+    # tmp.mount is often installed and unused
+    while [ "${path#/}" != "$path" ] && [ "$path" != /tmp ]; do
+        mount=$(systemd-escape --path --suffix=mount "$path") || return 0
+        if [ "$(systemctl show --property=LoadState --value -- "$mount")" = loaded ] && ! mountpoint -q "$path"; then
+            echo "<3>$self would start empty, because $path is not mounted; start or remove $mount"
+            exit 255
+        fi
+        path=${path%/*}
+    done
+}
+
 become_member() {
+    refuse_unmounted_directory
     refuse_empty_replacement
     : >"$roles/$self"
     # a full disk must not keep the member from starting

@@ -157,6 +157,21 @@ class MemberUnitsIT extends OnStockDebian {
     }
 
     @Test
+    void missingDiskOrLostDataDirStartsNoEmptyMember() throws IOException {
+        machine.shell("install -d -o etcd /data && echo 'tmpfs /data tmpfs noauto 0 0' >>/etc/fstab");
+        dropIn("etcd2", "Environment=ETCD_NAME=real ETCD_DATA_DIR=/data/etcd\nRestart=no");
+        assertEquals(1, machine.exec("systemctl", "start", "etcd2").exitCode());
+        machine.await("journalctl -u etcd2", log -> log.contains("/data is not mounted"));
+
+        machine.shell("systemctl start data.mount && systemctl start etcd2");
+        writeKey();
+
+        dropIn("etcd2", "Environment=ETCD_NAME=real\nRestart=no");
+        assertEquals(1, machine.exec("systemctl", "restart", "etcd2").exitCode());
+        machine.await("journalctl -u etcd2", log -> log.contains("has this machine's data in /data/etcd"));
+    }
+
+    @Test
     void flatcarDropInWorks() throws IOException {
         Path certificates = Files.createDirectory(directory.resolve("certificates"));
         TestAuthority ca = new TestAuthority("ca");

@@ -212,6 +212,20 @@ class CloudInitBootTest extends BootFixture {
         assertAdvertises("10.0.0.7");
     }
 
+    @Test
+    void partThatCloudInitSkippedIsAFailure() throws Exception {
+        String part = "--a\nContent-Type: text/cloud-config\n\n";
+        provision(
+                "i-1",
+                "Content-Type: multipart/mixed; boundary=a\n\n" + part + "coreos: [\n" + part + MEMBER + "--a--\n");
+        write("var/lib/cloud/instances/i-1/cloud-config.txt", "#cloud-config\n" + MEMBER);
+        assertEquals(BootReport.FAILED, boot().state());
+
+        provision("i-2", "## template: jinja\n#cloud-config\ncoreos: [\n");
+        write("var/lib/cloud/instances/i-2/cloud-config.txt", "#cloud-config\n--- {}\n");
+        assertTrue(boot().message().contains("did not render"));
+    }
+
     private void provision(String instance, String userData) throws IOException {
         write(DRIVE, userData);
         write("media/configdrive/openstack/latest/meta_data.json", "{\"hostname\": \"db1.novalocal\"}");

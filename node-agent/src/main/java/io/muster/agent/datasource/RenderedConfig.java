@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 
 /// The document that cloud-init has rendered and merged from all parts of the user-data.
 record RenderedConfig(String text) {
-    private static final Pattern SWITCH = Pattern.compile("(?m)^( {8}(?:reboot[-_]strategy|proxy)): (true|false)$");
-    private static final Pattern TIME = Pattern.compile("(?m)^( {8}window[-_]start): (\\d{1,4})$");
+    private static final Pattern SWITCH = Pattern.compile("(?m)^( {2,8}(?:reboot[-_]strategy|proxy)): (true|false)$");
+    private static final Pattern TIME = Pattern.compile("(?m)^( {2,8}window[-_]start): (\\d{1,4})$");
 
     /// Undoes what cloud-init's YAML library does to unquoted values: `off` becomes a boolean, and `14:00` minutes.
     static RenderedConfig of(String stored) {
@@ -35,6 +35,11 @@ record RenderedConfig(String text) {
     /// Whether to apply this document instead of the raw user-data. By default cloud-init keeps only the last
     /// `coreos` section, so either can lack settings.
     boolean replaces(UserData raw) throws FetchFailed {
+        if (parse(raw).report().hasErrors()
+                && raw.parts().stream().filter(RenderedConfig::mayHaveCoreos).count() > 1) {
+            // cloud-init skips a broken part, and nothing shows what it held
+            return false;
+        }
         CloudConfigParser.Parsed parsed = parse(new UserData.Document(text));
         Set<String> rendered = settings(parsed.config());
         Set<String> plain = settings(parse(raw).config());
@@ -47,6 +52,11 @@ record RenderedConfig(String text) {
         plain.removeAll(rendered);
         throw new FetchFailed("cloud-init dropped %s when it merged the user-data; put the coreos section in one part"
                 .formatted(String.join(", ", plain)));
+    }
+
+    private static boolean mayHaveCoreos(UserData part) {
+        return part instanceof UserData.Unrecognised
+                || part.documents().stream().anyMatch(CloudInit::mentionsCoreos);
     }
 
     private static CloudConfigParser.Parsed parse(UserData data) {
