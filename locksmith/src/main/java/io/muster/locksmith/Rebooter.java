@@ -8,6 +8,7 @@ import io.muster.keyspace.reboot.LockOutcome.Refused;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,7 +157,8 @@ final class Rebooter {
                 reason = e.lines();
             }
             LOG.info("the reboot waits for the cluster: {}", reason);
-            time.pass(pause);
+            // two machines that ask at the same moment both yield, so their retries must drift apart
+            time.pass(pause.minusMillis(ThreadLocalRandom.current().nextLong(pause.toMillis() / 2)));
             pause = longer(pause);
         }
         return false;
