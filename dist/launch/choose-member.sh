@@ -99,9 +99,14 @@ refuse_empty_replacement() {
     /var/lib/etcd2 | /var/lib/muster-etcd) ;;
     *) [ "$old_unit" != "$self" ] || return 0 ;; # another directory was named on purpose
     esac
-    if data_created >/dev/null || ! data_created "$old_directory" >/dev/null; then return 0; fi
+    data_created "$old_directory" >/dev/null || return 0
+    if data_created >/dev/null; then
+        # a unit that falls back to its default directory can find outdated data there
+        case $old_directory in /var/lib/etcd | /var/lib/etcd2 | /var/lib/muster-etcd) return 0 ;; esac
+        [ "$old_unit" = "$self" ] && [ ! "$old_directory" -ef "$(data_directory)" ] || return 0
+    fi
     [ "$(systemctl show --property=LoadState --value "$old_unit")" != masked ] || return 0
-    echo "<3>$self would start empty, but $old_unit has this machine's data in $old_directory;" \
+    echo "<3>$self would start empty or outdated, but $old_unit has this machine's data in $old_directory;" \
         "restore its options or set that data directory, or remove $last_data to start a new member"
     exit 255
 }
@@ -109,7 +114,7 @@ refuse_empty_replacement() {
 # Without its disk, the member would start empty below the mount point.
 refuse_unmounted_directory() {
     ! data_created >/dev/null || return 0
-    path=$(data_directory)
+    path=$(realpath --canonicalize-missing --quiet "$(data_directory)") || return 0
     # tmp.mount is often installed and unused
     while [ "${path#/}" != "$path" ] && [ "$path" != /tmp ]; do
         mount=$(systemd-escape --path --suffix=mount "$path") || return 0

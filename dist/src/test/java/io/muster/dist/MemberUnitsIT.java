@@ -158,8 +158,9 @@ class MemberUnitsIT extends OnStockDebian {
 
     @Test
     void missingDiskOrLostDataDirStartsNoEmptyMember() throws IOException {
-        machine.shell("install -d -o etcd /data && echo 'tmpfs /data tmpfs noauto 0 0' >>/etc/fstab");
-        dropIn("etcd2", "Environment=ETCD_NAME=real ETCD_DATA_DIR=/data/etcd\nRestart=no");
+        machine.shell(
+                "install -d -o etcd /data && ln -s /data /srv/link && echo 'tmpfs /data tmpfs noauto 0 0' >>/etc/fstab");
+        dropIn("etcd2", "Environment=ETCD_NAME=real ETCD_DATA_DIR=/srv/link/etcd\nRestart=no");
         assertEquals(1, machine.exec("systemctl", "start", "etcd2").exitCode());
         machine.await("journalctl -u etcd2", log -> log.contains("/data is not mounted"));
 
@@ -168,7 +169,7 @@ class MemberUnitsIT extends OnStockDebian {
 
         dropIn("etcd2", "Environment=ETCD_NAME=real\nRestart=no");
         assertEquals(1, machine.exec("systemctl", "restart", "etcd2").exitCode());
-        machine.await("journalctl -u etcd2", log -> log.contains("has this machine's data in /data/etcd"));
+        machine.await("journalctl -u etcd2", log -> log.contains("has this machine's data in /srv/link/etcd"));
     }
 
     @Test

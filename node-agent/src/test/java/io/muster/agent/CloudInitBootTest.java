@@ -223,7 +223,20 @@ class CloudInitBootTest extends BootFixture {
 
         provision("i-2", "## template: jinja\n#cloud-config\ncoreos: [\n");
         write("var/lib/cloud/instances/i-2/cloud-config.txt", "#cloud-config\n--- {}\n");
+        write(
+                "var/lib/cloud/instances/i-2/user-data.txt.i",
+                "Content-Type: text/jinja2\nContent-Disposition: attachment; filename=\"part-001\"\n\ncoreos: [\n");
         assertTrue(boot().message().contains("did not render"));
+
+        write(
+                "var/lib/cloud/instances/i-2/cloud-config.txt",
+                "#cloud-config\n# part-001\ncoreos: {etcd2: {name: CI_MISSING_JINJA_VAR/x}}\n");
+        assertTrue(boot().message().contains("undefined Jinja variable"));
+
+        write(
+                "var/lib/cloud/instances/i-2/user-data.txt.i",
+                "\n--======\nContent-Type: text/jinja2\n\ncoreos: {}".repeat(2));
+        assertTrue(boot().message().contains("only the last of 2"));
     }
 
     private void provision(String instance, String userData) throws IOException {

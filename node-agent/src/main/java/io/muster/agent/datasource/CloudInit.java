@@ -1,7 +1,6 @@
 package io.muster.agent.datasource;
 
 import io.muster.cloudconfig.UserData;
-import io.muster.cloudconfig.document.Gzip;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -85,10 +84,8 @@ public record CloudInit(Path root) implements Datasource {
         UserData data = UserData.recognise(raw);
         if (RenderedConfig.isNeededFor(data)) {
             RenderedConfig rendered = RenderedConfig.of(text(stored("cloud-config.txt")));
-            if (!mentionsCoreos(rendered.text())
-                    && isTemplateWithCoreos(text(Gzip.unpack(raw).orElse(raw)))) {
-                throw new FetchFailed(
-                        "cloud-init did not render the coreos section of the template; see /var/log/cloud-init.log");
+            if (data.parts().stream().anyMatch(UserData.Unrecognised.class::isInstance)) {
+                rendered.requireComplete(data, text(stored(RAW + ".i")));
             }
             if (mentionsCoreos(rendered.text()) && rendered.replaces(data)) {
                 return rendered.text().getBytes(StandardCharsets.UTF_8);
@@ -102,11 +99,6 @@ public record CloudInit(Path root) implements Datasource {
                         data.documents().stream().anyMatch(CloudInit::mentionsCoreos);
                 };
         return forMuster ? raw : new byte[0];
-    }
-
-    /// A template with statements may omit the section on purpose.
-    private static boolean isTemplateWithCoreos(String text) {
-        return text.contains("## template:") && text.contains("\ncoreos:") && !text.contains("{%");
     }
 
     /// Whether a text may have a `coreos` section, even if it is not valid YAML.

@@ -6,15 +6,22 @@ import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.report.FindingCode;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The document that cloud-init has rendered and merged from all parts of the user-data.
 record RenderedConfig(String text) {
     private static final Pattern SWITCH = Pattern.compile("(?m)^( {2,8}(?:reboot[-_]strategy|proxy)): (true|false)$");
     private static final Pattern TIME = Pattern.compile("(?m)^( {2,8}window[-_]start): (\\d{1,4})$");
+
+    private static final Pattern CONFIG_TYPE = Pattern.compile("(?im)^Content-Type: text/(cloud-config|jinja2)");
+    private static final Pattern MERGE_RULE = Pattern.compile("(?i)merge[-_](how|type):");
+    private static final Pattern FILE_NAME = Pattern.compile("filename=\"([^\"\\n]+)\"");
 
     /// Undoes what cloud-init's YAML library does to unquoted values: `off` becomes a boolean, and `14:00` minutes.
     static RenderedConfig of(String stored) {
@@ -30,6 +37,31 @@ record RenderedConfig(String text) {
     static boolean isNeededFor(UserData raw) {
         return raw.parts().stream().anyMatch(UserData.Unrecognised.class::isInstance)
                 || parse(raw).report().findings().stream().anyMatch(finding -> finding.code() == FindingCode.SYNTAX);
+    }
+
+    /// Fails when cloud-init skipped a part with a `coreos` section or missed a variable in it. It only logs both.
+    ///
+    /// @param expanded cloud-init's message with includes resolved; comments in this document list the merged parts
+    void requireComplete(UserData raw, String expanded) throws FetchFailed {
+        List<String> parts = Stream.of(expanded.split("\n--====="))
+                .filter(part ->
+                        CONFIG_TYPE.matcher(part).find() && !part.contains("\n#!") && part.contains("\ncoreos:"))
+                .toList();
+        long plain = raw.documents().stream().filter(CloudInit::mentionsCoreos).count();
+        if (parts.size() > Math.max(1, plain) && !MERGE_RULE.matcher(expanded).find()) {
+            throw new FetchFailed("cloud-init keeps only the last of %d coreos sections; put them in one part"
+                    .formatted(parts.size()));
+        }
+        for (String part : parts) {
+            Matcher name = FILE_NAME.matcher(part);
+            if (name.find() && !text.contains("\n# " + name.group(1) + "\n")) {
+                throw new FetchFailed("cloud-init did not render the coreos section in %s; see /var/log/cloud-init.log"
+                        .formatted(name.group(1)));
+            }
+        }
+        if (parse(new UserData.Document(text)).config().toString().contains("CI_MISSING_JINJA_VAR")) {
+            throw new FetchFailed("the coreos section uses an undefined Jinja variable; see /var/log/cloud-init.log");
+        }
     }
 
     /// Whether to apply this document instead of the raw user-data. By default cloud-init keeps only the last
