@@ -46,7 +46,7 @@ record Container(DockerEngine docker, String name) {
     }
 
     /// Writes files, given by absolute path, also before the first start. Their directories get mode 0755 and owner
-    // root.
+    /// root.
     void write(Map<String, String> files) throws IOException {
         Path root = Files.createTempDirectory("muster-files-");
         try {
