@@ -19,27 +19,30 @@
   </licenses>
 
   <modules>
+    <module>common</module>
     <module>keyspace</module>
     <module>grpc-messages</module>
     <module>grpc</module>
+    <module>client</module>
     <module>keyspace-server</module>
-    <module>discovery-server</module>
     <module>cloud-config</module>
+    <module>discovery-server</module>
     <module>node-agent</module>
     <module>etcdctl</module>
     <module>fleet</module>
-    <module>fleetctl</module>
-    <module>fleetd</module>
     <module>locksmith</module>
-    <module>bench</module>
     <module>dist</module>
+    <module>tests</module>
   </modules>
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp>
     <jdk>25</jdk>
-    <!-- true where a test suite that lacks its tools is a failure (the build server), else it is left out aloud -->
+    <classes.directory>${project.build.directory}/classes</classes.directory>
+    <test-classes.directory>${project.build.directory}/test-classes</test-classes.directory>
+    <skipTestCompile>false</skipTestCompile>
+    <!-- true in CI: a test whose prerequisite is missing fails instead of being skipped -->
     <muster.suites.required>false</muster.suites.required>
     <maven.compiler.release>${jdk}</maven.compiler.release>
 
@@ -47,6 +50,8 @@
     <nullaway.version>0.12.10</nullaway.version>
     <palantir-java-format.version>2.80.0</palantir-java-format.version>
 
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.0</awaitility.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
@@ -93,6 +98,23 @@
         <scope>import</scope>
       </dependency>
 
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>common</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>common</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>keyspace</artifactId>
@@ -154,13 +176,10 @@
       </dependency>
       <dependency>
         <groupId>io.muster</groupId>
-        <artifactId>fleetctl</artifactId>
+        <artifactId>fleet</artifactId>
         <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.muster</groupId>
-        <artifactId>fleetd</artifactId>
-        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.muster</groupId>
@@ -169,7 +188,7 @@
       </dependency>
       <dependency>
         <groupId>io.muster</groupId>
-        <artifactId>bench</artifactId>
+        <artifactId>dist</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -214,6 +233,11 @@
         <groupId>com.samskivert</groupId>
         <artifactId>jmustache</artifactId>
         <version>${jmustache.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.tngtech.archunit</groupId>
+        <artifactId>archunit</artifactId>
+        <version>${archunit.version}</version>
       </dependency>
       <dependency>
         <!-- Mime4j and Testcontainers ask for different versions -->
@@ -374,6 +398,11 @@
         <version>${mime4j.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.awaitility</groupId>
+        <artifactId>awaitility</artifactId>
+        <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
@@ -448,6 +477,11 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- makes the certificates of the tests -->
     <dependency>
       <groupId>org.bouncycastle</groupId>
@@ -457,6 +491,9 @@
   </dependencies>
 
   <build>
+    <outputDirectory>${classes.directory}</outputDirectory>
+    <testOutputDirectory>${test-classes.directory}</testOutputDirectory>
+
     <pluginManagement>
       <plugins>
         <plugin>
@@ -533,68 +570,16 @@
 
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <version>3.16.0</version>
         <executions>
           <execution>
-            <id>rules</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
+            <id>default-testCompile</id>
             <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>[3.8,)</version>
-                </requireMavenVersion>
-                <requireUpperBoundDeps/>
-                <banDuplicatePomDependencyVersions/>
-              </rules>
+              <skip>${skipTestCompile}</skip>
             </configuration>
           </execution>
         </executions>
-      </plugin>
-
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.16.0</version>
-        <configuration>
-          <fork>true</fork>
-          <showWarnings>true</showWarnings>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
-            <!-- a compiler's life is short: what is gained by compiling it well, and collecting beside it, comes too late -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${error-prone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
-        </configuration>
       </plugin>
 
       <plugin>
@@ -624,6 +609,7 @@
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
+            <muster.suites.required>${muster.suites.required}</muster.suites.required>
             <golden.update>${golden.update}</golden.update>
           </systemPropertyVariables>
         </configuration>
@@ -633,10 +619,108 @@
 
   <profiles>
     <profile>
+      <!-- -Dquick, as in ./muster build: no lint and no tests -->
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <!-- separate directories, or a later test run would find the classes up to date and skip the lint -->
+        <classes.directory>${project.build.directory}/quick/classes</classes.directory>
+        <test-classes.directory>${project.build.directory}/quick/test-classes</test-classes.directory>
+        <skipTestCompile>true</skipTestCompile>
+        <skipTests>true</skipTests>
+        <skipITs>true</skipITs>
+      </properties>
+    </profile>
+
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.7.0</version>
+            <executions>
+              <execution>
+                <id>rules</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <requireMavenVersion>
+                      <version>[3.8,)</version>
+                    </requireMavenVersion>
+                    <requireUpperBoundDeps/>
+                    <banDuplicatePomDependencyVersions/>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <showWarnings>true</showWarnings>
+              <compilerArgs>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-path</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
+                <!-- a compiler's life is short: what is gained by compiling it well, and collecting beside it, comes too late -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${error-prone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <profile>
       <!-- The formatter parses with Maven's own JVM, so an older one leaves the check to `./muster test`. -->
       <id>format-check</id>
       <activation>
         <jdk>[25,)</jdk>
+        <property>
+          <name>!quick</name>
+        </property>
       </activation>
       <build>
         <plugins>

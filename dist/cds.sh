@@ -1,10 +1,10 @@
 # Called by the build: lays the classes of each program down as the JVM wants them in memory, in class-data archives
 # (JEP 483), by the lists in cds/. A server then needs half the time until it serves, etcdctl a third until it has
 # answered. The same sources and JDK give the same bytes, wherever and whenever that is done.
-# $1: the image, $2: class path of the bench module, $3: the moment that all its jars are to be from
+# $1: the image, $2: the classes of this module, $3: the moment that all its jars are to be from
 set -eu
 image=$1
-bench=$2
+classes=$2
 lists=$(cd "$(dirname "$0")" && pwd)/cds
 
 # An archive knows the jars and the runtime by their times, so these must outlive being packed.
@@ -48,7 +48,7 @@ dump() {
             -XX:ActiveProcessorCount=2 '-Xlog:cds*=off' '-Xlog:aot*=off' -Xshare:dump -XX:+AOTClassLinking \
             -XX:SharedClassListFile="$lists/$1.list" -XX:SharedArchiveFile="$1.$turn" -cp "$class_path"
     done
-    "$jdk/bin/java" -cp "$bench" io.muster.bench.Undated "$1.1" "$1.2" "$image/cds/$1.jsa"
+    "$jdk/bin/java" -cp "$classes" io.muster.bench.Undated "$1.1" "$1.2" "$image/cds/$1.jsa"
 }
 
 dump servers

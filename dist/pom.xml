@@ -11,12 +11,12 @@
   </parent>
 
   <artifactId>dist</artifactId>
-  <description>What is shipped: runtime image and launchers, and the tests that run it as a user does.</description>
+  <description>The distribution: libraries, Java runtime and launchers.</description>
 
   <properties>
     <image>${project.build.directory}/muster</image>
     <grpc.only>io.grpc,io.netty,io.perfmark,com.google.guava,com.google.code.gson</grpc.only>
-    <fleet.only>fleet,fleetctl,fleetd,jetty-unixdomain-server,dbus-java-core,locksmith</fleet.only>
+    <fleet.only>fleet,jetty-unixdomain-server,dbus-java-core,locksmith</fleet.only>
   </properties>
 
   <dependencies>
@@ -26,19 +26,11 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>node-agent</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
       <artifactId>etcdctl</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>fleetctl</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>fleetd</artifactId>
+      <artifactId>fleet</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -46,45 +38,12 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>bench</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>keyspace</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-chrome-driver</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.seleniumhq.selenium</groupId>
-      <artifactId>selenium-support</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers</artifactId>
-      <scope>test</scope>
+      <artifactId>node-agent</artifactId>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- the image is the product of this module, there are no classes of its own -->
-            <id>default-jar</id>
-            <phase>none</phase>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -189,39 +148,14 @@
             </goals>
             <configuration>
               <target>
-                <property name="bench" refid="maven.test.classpath"/>
                 <exec executable="sh" failonerror="true">
                   <arg value="${project.basedir}/cds.sh"/>
                   <arg value="${image}"/>
-                  <arg value="${bench}"/>
+                  <arg value="${project.build.outputDirectory}"/>
                   <arg value="${project.build.outputTimestamp}"/>
                 </exec>
               </target>
             </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <muster.image>${image}</muster.image>
-            <muster.sources>${project.basedir}/..</muster.sources>
-            <muster.suites.required>${muster.suites.required}</muster.suites.required>
-          </systemPropertyVariables>
-          <environmentVariables>
-            <!-- Testcontainers pulls nothing, and its containers' ports are this machine's -->
-            <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
-            <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
-          </environmentVariables>
-        </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
           </execution>
         </executions>
       </plugin>

@@ -16,8 +16,17 @@
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>keyspace</artifactId>
     </dependency>
+    <!-- offline commands only -->
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>keyspace-server</artifactId>
@@ -33,6 +42,12 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>keyspace</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

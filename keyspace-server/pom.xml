@@ -16,6 +16,10 @@
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
       <artifactId>keyspace</artifactId>
     </dependency>
     <dependency>
@@ -88,6 +92,12 @@
       <groupId>io.muster</groupId>
       <artifactId>keyspace</artifactId>
       <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -14,10 +14,13 @@
   <description>Reboots of a cluster, one machine at a time.</description>
 
   <dependencies>
-    <!-- asks the members as its own command line does -->
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>etcdctl</artifactId>
+      <artifactId>client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -30,6 +33,17 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>etcdctl</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>etcdctl</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>common</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

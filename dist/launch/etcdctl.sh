@@ -2,11 +2,10 @@
 jvm_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
 archive=$home/cds/etcdctl.jsa
 
-# A command lives for a moment and gets few libraries; of the server's own one it needs PEM files and the names of
-# failures. What is about data directories needs all; such a longer list fits the archive as well, for it begins with the
-# shorter one.
-join "$home"/lib/etcdctl-*.jar "$home"/lib/keyspace-[0-9]*.jar "$home"/lib/jackson-core-*.jar \
-    "$home"/lib/snakeyaml-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/slf4j-*.jar
+# A short class path starts faster. Offline commands need every library; the archive still matches, because the longer
+# class path starts with the short one.
+join "$home"/lib/etcdctl-*.jar "$home"/lib/client-*.jar "$home"/lib/common-*.jar "$home"/lib/keyspace-[0-9]*.jar \
+    "$home"/lib/jackson-core-*.jar "$home"/lib/snakeyaml-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/slf4j-*.jar
 case " $* " in
 *" backup "* | *" snapshot "* | *"-data-dir"*)
     few=$class_path
