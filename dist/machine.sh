@@ -1,5 +1,4 @@
-# Called by ./muster machine: a container image that is a whole machine, for `vagrant up --provider=docker`. Its Debian
-# is cached beside the package.
+# Called by ./muster machine: a container image that is a whole machine, for `vagrant up --provider=docker`.
 # $1: where the package lies and the administrator's key is put, $2: name of the container image
 set -eu
 out=$1
@@ -10,11 +9,11 @@ docker info >/dev/null 2>&1 || {
     echo "docker's engine does not answer: install it (Debian: apt-get install docker.io) and start it." >&2
     exit 1
 }
-sh "$here/debian.sh" "$out" server
+debian=$(sh "$here/debian.sh" server)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT INT TERM
 [ -e "$out/machine_key" ] || ssh-keygen -q -t ed25519 -N '' -C muster-machine -f "$out/machine_key"
-docker import "$out/debian-server.tar" muster-debian >/dev/null
+docker import "$debian" muster-debian >/dev/null
 # shellcheck disable=SC2012 # the newest
 cp "$(ls -t "$out"/muster_*_"$(dpkg --print-architecture)".deb | head -n 1)" "$work/muster.deb"
 cp "$out/machine_key.pub" "$work/key.pub"

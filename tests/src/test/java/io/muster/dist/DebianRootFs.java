@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// Stock Debian systems as tar files for `docker import`, built once and cached in the build directory.
+/// Stock Debian systems as tar files for `docker import`, built once and cached by `dist/debian.sh`.
 enum DebianRootFs {
     /// systemd, D-Bus, sshd, sudo, curl and iproute2.
     SERVER("server"),
@@ -22,16 +22,15 @@ enum DebianRootFs {
 
     /// Builds the file if necessary; skips the suite where that is impossible.
     Path tar() {
-        Path cache = Path.of("target").toAbsolutePath();
         Path script = Path.of(System.getProperty("muster.sources", ".."), "dist/debian.sh");
         Command made = Command.run(
                 Path.of("").toAbsolutePath(),
                 Map.of(),
-                List.of("sh", script.toAbsolutePath().toString(), cache.toString(), variant),
+                List.of("sh", script.toAbsolutePath().toString(), variant),
                 LIMIT);
         if (made.exitCode() != 0) {
-            throw Tool.leaveOut("left out: " + made.errors());
+            throw Tool.leaveOut("skipped: no Debian root file system; run ./muster setup\n" + made.errors());
         }
-        return cache.resolve("debian-" + variant + ".tar");
+        return Path.of(made.output().strip());
     }
 }
