@@ -1,5 +1,6 @@
 package io.muster.bench;
 
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package io.muster.bench;
 
+import io.muster.testing.Eventually;
 import java.nio.file.Path;
 
 /// A node that `node-agent up` has booted.

@@ -1,6 +1,8 @@
 package io.muster.bench;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
 package io.muster.bench;
 
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.BootedCluster;
 import io.muster.bench.BootedNode;
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
-import io.muster.bench.Ports;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

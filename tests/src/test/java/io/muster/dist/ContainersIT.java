@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
 import io.muster.bench.V2Client;
 import io.muster.bench.V2Client.Reply;
 import io.muster.dist.ContainerCluster.Member;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
+import io.muster.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

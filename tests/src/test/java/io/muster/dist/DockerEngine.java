@@ -1,7 +1,7 @@
 package io.muster.dist;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.ServerProcess;
+import io.muster.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -3,9 +3,7 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
-import io.muster.bench.Ports;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.fleet.plan.Machine;
@@ -16,6 +14,8 @@ import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,7 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
-import io.muster.bench.Eventually;
+import io.muster.testing.Eventually;
 import java.time.Duration;
 
 /// Types the introductory CoreOS guides as `core`, over SSH, on the first of three machines. Expected lines are literal

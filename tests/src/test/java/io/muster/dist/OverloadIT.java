@@ -3,13 +3,13 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
-import io.muster.bench.Ports;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.bench.overload.FloodKind;
 import io.muster.bench.overload.OverloadBench;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;

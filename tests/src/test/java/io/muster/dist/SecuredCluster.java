@@ -1,12 +1,12 @@
 package io.muster.dist;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
-import io.muster.bench.Ports;
 import io.muster.bench.ServerProcess;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;

@@ -1,6 +1,6 @@
 package io.muster.dist;
 
-import io.muster.bench.Eventually;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

@@ -2,10 +2,10 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
-import io.muster.bench.Ports;
 import io.muster.bench.ServerProcess;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.bench.Eventually;
 import io.muster.dist.SecuredCluster.Client;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Socket;

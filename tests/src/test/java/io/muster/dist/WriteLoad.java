@@ -2,9 +2,9 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.muster.bench.chaos;
 
 import io.muster.bench.Directories;
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

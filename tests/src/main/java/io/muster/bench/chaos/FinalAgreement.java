@@ -2,7 +2,7 @@ package io.muster.bench.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.muster.bench.Eventually;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.muster.bench.chaos;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.muster.bench.Eventually;
+import io.muster.testing.Eventually;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

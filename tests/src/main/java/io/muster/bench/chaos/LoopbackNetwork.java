@@ -1,6 +1,6 @@
 package io.muster.bench.chaos;
 
-import io.muster.bench.Ports;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package io.muster.bench.chaos;
 
-import io.muster.bench.Eventually;
+import io.muster.testing.Eventually;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;

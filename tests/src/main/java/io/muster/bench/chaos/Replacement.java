@@ -1,7 +1,7 @@
 package io.muster.bench.chaos;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
 import java.time.Duration;
 import java.util.Map;
 

@@ -1,9 +1,9 @@
 package io.muster.bench.overload;
 
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
-import io.muster.bench.Ports;
 import io.muster.bench.ServerProcess;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

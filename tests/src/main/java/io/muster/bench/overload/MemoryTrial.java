@@ -2,12 +2,12 @@ package io.muster.bench.overload;
 
 import io.muster.bench.BenchOptions;
 import io.muster.bench.Directories;
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
 import io.muster.bench.ProcessStats;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

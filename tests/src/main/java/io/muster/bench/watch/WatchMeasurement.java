@@ -1,9 +1,9 @@
 package io.muster.bench.watch;
 
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.muster.bench.Eventually;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URI;

@@ -2,7 +2,6 @@ package io.muster.bench.fleet;
 
 import io.muster.bench.BenchOptions;
 import io.muster.bench.Directories;
-import io.muster.bench.Eventually;
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
 import io.muster.bench.StaticCluster;
@@ -15,6 +14,7 @@ import io.muster.fleet.store.Registry;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.store.KnownUnits;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;

@@ -1,0 +1,39 @@
+package io.muster.testing;
+
+import static org.junit.jupiter.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/// The only way to skip a test. With `-Dmuster.suites.required=true`, as in CI, a skip is a failure.
+public final class Prerequisites {
+    private Prerequisites() {}
+
+    /// Aborts or fails the current test. Never returns; the result type allows `throw skip(...)`.
+    public static IllegalStateException skip(String reason) {
+        if (Boolean.getBoolean("muster.suites.required")) {
+            return fail("missing prerequisite: " + reason);
+        }
+        System.out.println("skipped: " + reason);
+        return abort(reason);
+    }
+
+    /// Skips the current test unless `met`.
+    public static void require(boolean met, String reason) {
+        if (!met) {
+            throw skip(reason);
+        }
+    }
+
+    /// A program on the PATH. Skips the current test if there is none.
+    public static Path program(String name, String debianPackage) {
+        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(directory -> Path.of(directory, name))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> skip(name + " is not installed (Debian: apt-get install " + debianPackage + ")"));
+    }
+}
