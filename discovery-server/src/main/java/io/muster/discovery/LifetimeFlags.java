@@ -3,11 +3,10 @@ package io.muster.discovery;
 import io.muster.discovery.flags.FlagReader;
 import io.muster.discovery.http.AdminSecret;
 import io.muster.discovery.registry.Lifetimes;
+import io.muster.flags.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// The flags for the lifetimes of tokens and for the administrator.
@@ -17,7 +16,7 @@ final class LifetimeFlags {
     private static final String EXPIRE_COMPLETE = "--expire-complete";
     private static final String REMEMBER_EXPIRED = "--remember-expired";
     private static final String NEVER = "never";
-    private static final Pattern SPAN = Pattern.compile("([0-9]{1,9})([smhd])");
+    private static final Duration MAX = Duration.ofDays(999_999_999);
 
     private final FlagReader flags;
 
@@ -62,19 +61,12 @@ final class LifetimeFlags {
         if (text.get().equals(NEVER) && mayBeNever) {
             return Optional.empty();
         }
-        Matcher span = SPAN.matcher(text.get());
-        if (!span.matches()) {
+        Optional<Duration> span = Durations.parse(text.get(), MAX);
+        if (span.isEmpty()) {
             flags.fault(flag + "=" + text.get() + ": use a time such as 90s, 30m, 12h or 7d"
                     + (mayBeNever ? ", or never" : ""));
             return otherwise;
         }
-        long number = Long.parseLong(span.group(1));
-        return Optional.of(
-                switch (span.group(2)) {
-                    case "s" -> Duration.ofSeconds(number);
-                    case "m" -> Duration.ofMinutes(number);
-                    case "h" -> Duration.ofHours(number);
-                    default -> Duration.ofDays(number);
-                });
+        return span;
     }
 }

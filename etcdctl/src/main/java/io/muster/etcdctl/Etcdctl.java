@@ -5,7 +5,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.FlagScanner;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -183,7 +183,7 @@ public final class Etcdctl {
     }
 
     private static boolean isHelp(String word) {
-        return word.equals("help") || word.equals("h") || GoFlag.isHelp(word);
+        return word.equals("help") || word.equals("h") || FlagScanner.isHelp(word);
     }
 
     static PrintStream stream(FileDescriptor descriptor) {

@@ -1,6 +1,7 @@
 package io.muster.fleetctl;
 
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
+import io.muster.flags.FlagScanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,29 +25,29 @@ final class Arguments {
     ///
     /// @return what follows them
     List<String> readLeading(List<Flag> flags, List<String> args) throws CommandFailure {
-        int next = 0;
-        while (next < args.size() && isOption(args.get(next))) {
-            next = option(flags, args, next);
+        FlagScanner scanner = new FlagScanner(args);
+        while (scanner.next()) {
+            if (scanner.isOperand()) {
+                return scanner.rest();
+            }
+            option(flags, scanner);
         }
-        return args.subList(next, args.size());
+        return List.of();
     }
 
     /// Reads options and words in any order.
     ///
     /// @param endsWithCommand whether the words end with a command, whose options are its own
     void readAll(List<Flag> flags, List<String> args, boolean endsWithCommand) throws CommandFailure {
-        int next = 0;
-        while (next < args.size()) {
-            String arg = args.get(next);
-            if (arg.equals("--") || (endsWithCommand && inCommand())) {
-                words.addAll(args.subList(arg.equals("--") ? next + 1 : next, args.size()));
+        FlagScanner scanner = new FlagScanner(args);
+        while (scanner.next()) {
+            if (scanner.isTerminator() || (endsWithCommand && inCommand())) {
+                words.addAll(scanner.rest());
                 return;
-            }
-            if (isOption(arg)) {
-                next = option(flags, args, next);
+            } else if (scanner.isOperand()) {
+                words.add(scanner.argument());
             } else {
-                words.add(arg);
-                next++;
+                option(flags, scanner);
             }
         }
     }
@@ -89,7 +90,7 @@ final class Arguments {
     }
 
     boolean isSet(Flag flag) {
-        return GoFlag.lenientTruth(get(flag)).orElse(false);
+        return Booleans.parseLenient(get(flag)).orElse(false);
     }
 
     int number(Flag flag) throws CommandFailure {
@@ -111,7 +112,7 @@ final class Arguments {
     }
 
     private static void requireBoolean(String text, String source) throws CommandFailure {
-        if (GoFlag.lenientTruth(text).isEmpty()) {
+        if (Booleans.parseLenient(text).isEmpty()) {
             throw new CommandFailure("invalid value \"" + text + "\" for " + source + ": use true or false");
         }
     }
@@ -125,30 +126,19 @@ final class Arguments {
         return words.size() > (named ? 0 : 1);
     }
 
-    private static boolean isOption(String arg) {
-        return arg.length() > 1 && arg.startsWith("-");
-    }
-
-    private int option(List<Flag> flags, List<String> args, int position) throws CommandFailure {
-        String arg = args.get(position);
-        String text = arg.replaceFirst("^--?", "");
-        int equals = text.indexOf('=');
-        String name = equals < 0 ? text : text.substring(0, equals);
+    private void option(List<Flag> flags, FlagScanner scanner) throws CommandFailure {
+        String arg = scanner.argument();
         for (Flag flag : flags) {
-            if (flag.isCalled(name)) {
-                if (equals >= 0 || flag.isSwitch()) {
-                    String value = equals < 0 ? "true" : text.substring(equals + 1);
-                    if (flag.isSwitch()) {
-                        requireBoolean(value, "--" + flag.name());
-                    }
-                    given.put(flag.name(), value);
-                    return position + 1;
-                }
-                if (position + 1 == args.size() || GoFlag.isHelp(args.get(position + 1))) {
+            if (flag.isCalled(scanner.name())) {
+                String value = scanner.value(flag.isSwitch());
+                if (value == null) {
                     throw new CommandFailure("flag needs a value: " + arg);
                 }
-                given.put(flag.name(), args.get(position + 1));
-                return position + 2;
+                if (flag.isSwitch()) {
+                    requireBoolean(value, "--" + flag.name());
+                }
+                given.put(flag.name(), value);
+                return;
             }
         }
         throw new CommandFailure("unknown flag: " + arg + "\nRun \"fleetctl help\" for the options.");

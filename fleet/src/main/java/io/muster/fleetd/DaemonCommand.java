@@ -1,8 +1,8 @@
 package io.muster.fleetd;
 
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
+import io.muster.flags.FlagScanner;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,42 +26,32 @@ sealed interface DaemonCommand {
     ///
     /// @throws IllegalArgumentException with the invalid argument and the usage
     static DaemonCommand parse(List<String> arguments) {
-        if (arguments.stream().anyMatch(GoFlag::isHelp)) {
+        if (arguments.stream().anyMatch(FlagScanner::isHelp)) {
             return new Print(USAGE);
         }
         boolean version = false;
         Optional<Path> config = Optional.empty();
-        for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
-            String argument = rest.next();
-            if (argument.equals("version")) {
-                version = true;
-            } else if (!argument.startsWith("-")) {
-                throw invalid("unexpected argument '" + argument + "'");
-            } else {
-                GoFlag flag = GoFlag.of(argument);
-                switch (flag.name()) {
-                    case "version" -> version = isOn(flag);
-                    case "config" -> config = Optional.of(file(flag, rest));
-                    default -> throw invalid("unknown option " + argument);
+        FlagScanner scanner = new FlagScanner(arguments);
+        while (scanner.next()) {
+            String argument = scanner.argument();
+            if (argument.equals("version") || scanner.name().equals("version")) {
+                String value = scanner.value(true);
+                version = Optional.ofNullable(value)
+                        .flatMap(Booleans::parse)
+                        .orElseThrow(() -> invalid("--version must be true or false, not '" + value + "'"));
+            } else if (scanner.name().equals("config")) {
+                String file = scanner.value(false);
+                if (file == null || file.isEmpty()) {
+                    throw invalid("--config needs a file");
                 }
+                config = Optional.of(Path.of(file));
+            } else if (argument.startsWith("-")) {
+                throw invalid("unknown option " + argument);
+            } else {
+                throw invalid("unexpected argument '" + argument + "'");
             }
         }
         return version ? new Print("fleetd version v1.0.0") : new Run(config);
-    }
-
-    private static boolean isOn(GoFlag flag) {
-        String value = flag.value();
-        return value == null
-                || GoFlag.truth(value)
-                        .orElseThrow(() -> invalid("--" + flag.name() + " must be true or false, not '" + value + "'"));
-    }
-
-    private static Path file(GoFlag flag, Iterator<String> rest) {
-        String value = flag.value() == null && rest.hasNext() ? rest.next() : flag.value();
-        if (value == null || value.isEmpty()) {
-            throw invalid("--" + flag.name() + " needs a file");
-        }
-        return Path.of(value);
     }
 
     private static IllegalArgumentException invalid(String reason) {

@@ -1,5 +1,7 @@
 package io.muster.fleetd;
 
+import io.muster.flags.Booleans;
+import io.muster.flags.Durations;
 import io.muster.fleetd.api.Access;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.tls.TlsFiles;
@@ -23,8 +25,6 @@ import java.util.stream.Stream;
 record Options(Map<String, String> given) {
     private static final String PREFIX = "FLEET_";
     private static final Pattern LINE = Pattern.compile("\\s*(?<name>\\w+)\\s*=\\s*(?<value>.*?)\\s*");
-    private static final Pattern DURATION = Pattern.compile("(?<number>\\d+(?:\\.\\d+)?)(?<unit>ms|h|m|s)");
-    private static final int TTL_MAX = 24 * 60 * 60;
 
     Options {
         given = Map.copyOf(given);
@@ -80,11 +80,9 @@ record Options(Map<String, String> given) {
     }
 
     boolean flag(String name) {
-        return switch (text(name, "false").toLowerCase(Locale.ROOT)) {
-            case "true", "1", "t" -> true;
-            case "false", "0", "f", "" -> false;
-            default -> throw new IllegalArgumentException(name + " must be true or false, not " + text(name, ""));
-        };
+        String value = text(name).orElse("false");
+        return Booleans.parse(value.toLowerCase(Locale.ROOT))
+                .orElseThrow(() -> new IllegalArgumentException(name + " must be true or false, not " + value));
     }
 
     private double number(String name, double absent) {
@@ -160,25 +158,14 @@ record Options(Map<String, String> given) {
     /// A duration as Go writes it, such as `1m30s`. The keyspace knows whole seconds only.
     Duration agentTtl() {
         String value = text("agent_ttl", "30s");
-        Matcher part = DURATION.matcher(value);
-        double seconds = 0;
-        int end = 0;
-        while (part.find() && part.start() == end) {
-            double factor =
-                    switch (part.group("unit")) {
-                        case "h" -> 3600;
-                        case "m" -> 60;
-                        case "s" -> 1;
-                        default -> 0.001;
-                    };
-            seconds += Double.parseDouble(part.group("number")) * factor;
-            end = part.end();
-        }
-        if (end != value.length() || seconds < 1 || seconds > TTL_MAX) {
+        long seconds = Durations.parse(value, Duration.ofHours(24))
+                .orElse(Duration.ZERO)
+                .toSeconds();
+        if (seconds < 1) {
             throw new IllegalArgumentException(
                     "agent_ttl must be a duration from 1s to 24h, such as 30s or 1m30s, not \"" + value + "\"");
         }
-        return Duration.ofSeconds((long) seconds);
+        return Duration.ofSeconds(seconds);
     }
 
     Path unitsDirectory() {

@@ -9,7 +9,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Flag;
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
     static Options read(Arguments line, Map<String, String> environment, String prefix) throws CommandFailure {
         var options = new Options(line, environment, prefix);
         String debug = options.text(DEBUG);
-        if (!debug.isEmpty() && GoFlag.lenientTruth(debug).isEmpty()) {
+        if (!debug.isEmpty() && Booleans.parseLenient(debug).isEmpty()) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, prefix + "DEBUG needs true or false, not '" + debug + "'");
         }
         return options;
@@ -67,7 +67,7 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
                     new Dialer(TIMEOUT, tls),
                     TOTAL_TIMEOUT,
                     text(USERNAME).isEmpty() ? null : new Credentials(text(USERNAME), text(PASSWORD)),
-                    GoFlag.lenientTruth(text(DEBUG)).orElse(false)
+                    Booleans.parseLenient(text(DEBUG)).orElse(false)
                             ? (request, endpoint) -> errors.println("DEBUG " + request.asCurl(endpoint))
                             : Cluster.Trace.NONE);
         } catch (IllegalArgumentException e) {

@@ -1,6 +1,6 @@
 package io.muster.locksmith;
 
-import io.muster.etcdctl.line.Arguments;
+import io.muster.flags.Durations;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalTime;
@@ -32,10 +32,15 @@ record RebootWindow(Optional<DayOfWeek> day, LocalTime start, Duration length) {
                 return new RebootWindow(
                         Optional.ofNullable(parts.group("day")).map(RebootWindow::day),
                         LocalTime.of(hour, minute),
-                        Arguments.duration(length.strip()));
+                        length(length.strip()));
             }
         }
         throw new IllegalArgumentException("the start must be such as 23:00 or Thu 23:00, not \"" + start + "\"");
+    }
+
+    private static Duration length(String text) {
+        return Durations.parse(text, Durations.GO_MAX)
+                .orElseThrow(() -> new IllegalArgumentException("not a duration: " + text));
     }
 
     private static DayOfWeek day(String name) {

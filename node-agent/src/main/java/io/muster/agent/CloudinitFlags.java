@@ -5,7 +5,8 @@ import io.muster.agent.datasource.Ec2;
 import io.muster.agent.datasource.Gce;
 import io.muster.agent.datasource.Packet;
 import io.muster.agent.netconf.NetconfFormat;
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
+import io.muster.flags.FlagScanner;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,23 +60,21 @@ record CloudinitFlags(Map<String, String> values) {
 
     static CloudinitFlags parse(List<String> args) throws InvalidArguments {
         Map<String, String> values = new LinkedHashMap<>(DEFAULTS);
-        for (int i = 0; i < args.size(); i++) {
-            if (!args.get(i).startsWith("-")) {
+        FlagScanner scanner = new FlagScanner(args);
+        while (scanner.next()) {
+            String name = scanner.name();
+            boolean isSwitch = SWITCHES.contains(name);
+            if (!scanner.argument().startsWith("-")) {
                 throw new InvalidArguments(
-                        "unexpected argument '%s'; every option begins with a dash".formatted(args.get(i)));
-            }
-            GoFlag flag = GoFlag.of(args.get(i));
-            String name = flag.name();
-            String value = flag.value();
-            if (SWITCHES.contains(name)) {
-                values.put(name, value == null ? "true" : truth(name, value));
-            } else if (!DEFAULTS.containsKey(name)) {
+                        "unexpected argument '%s'; every option begins with a dash".formatted(scanner.argument()));
+            } else if (!isSwitch && !DEFAULTS.containsKey(name)) {
                 throw new InvalidArguments("unknown option -%s; the options are %s".formatted(name, names()));
-            } else if (value == null && ++i == args.size()) {
-                throw new InvalidArguments("-%s needs a value".formatted(name));
-            } else {
-                values.put(name, value == null ? args.get(i) : value);
             }
+            String value = scanner.value(isSwitch);
+            if (value == null) {
+                throw new InvalidArguments("-%s needs a value".formatted(name));
+            }
+            values.put(name, isSwitch ? truth(name, value) : value);
         }
         return new CloudinitFlags(values).withOem().checked();
     }
@@ -95,7 +94,7 @@ record CloudinitFlags(Map<String, String> values) {
     }
 
     private static String truth(String name, String word) throws InvalidArguments {
-        return GoFlag.truth(word)
+        return Booleans.parse(word)
                 .map(String::valueOf)
                 .orElseThrow(() -> new InvalidArguments("-%s '%s' must be true or false".formatted(name, word)));
     }

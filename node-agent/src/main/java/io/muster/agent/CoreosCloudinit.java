@@ -4,7 +4,7 @@ import io.muster.agent.datasource.Datasource;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.FindingCode;
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.FlagScanner;
 import io.muster.keyspace.server.process.ProductVersion;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,7 +39,7 @@ final class CoreosCloudinit {
 
     /// @param target the system to set up
     static int run(List<String> args, PrintWriter out, PrintWriter err, TargetSystem target) {
-        if (args.stream().anyMatch(GoFlag::isHelp)) {
+        if (args.stream().anyMatch(FlagScanner::isHelp)) {
             out.print(CloudinitFlags.usage());
             return 0;
         }

@@ -3,6 +3,7 @@ package io.muster.agent;
 import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.report.ReportFormat;
+import io.muster.flags.FlagScanner;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,27 +32,27 @@ record ValidateArguments(
     static ValidateArguments read(List<String> args) throws InvalidArguments {
         List<String> files = new ArrayList<>();
         Map<String, String> given = new HashMap<>();
-        for (int i = 0; i < args.size(); i++) {
-            String word = args.get(i);
-            int equals = word.indexOf('=');
-            String name = equals < 0 ? word : word.substring(0, equals);
-            if (word.equals("--")) {
-                files.addAll(args.subList(i + 1, args.size()));
+        FlagScanner scanner = new FlagScanner(args);
+        while (scanner.next()) {
+            String word = scanner.argument();
+            String name = scanner.flag();
+            if (scanner.isTerminator()) {
+                files.addAll(scanner.rest());
                 break;
-            } else if (!word.startsWith("-") || word.equals("-")) {
+            } else if (scanner.isOperand()) {
                 files.add(word);
             } else if (SWITCHES.contains(word)) {
                 given.put(word, "");
             } else if (SWITCHES.contains(name)) {
-                throw new InvalidArguments("%s takes no value; omit '%s'".formatted(name, word.substring(equals)));
+                throw new InvalidArguments("%s takes no value; omit '=%s'".formatted(name, scanner.value(true)));
             } else if (!VALUES.contains(name)) {
                 throw new InvalidArguments("unknown option %s".formatted(name));
-            } else if (equals >= 0) {
-                given.put(name, word.substring(equals + 1));
-            } else if (++i < args.size()) {
-                given.put(name, args.get(i));
             } else {
-                throw new InvalidArguments("%s needs a value".formatted(name));
+                String value = scanner.value(false);
+                if (value == null) {
+                    throw new InvalidArguments("%s needs a value".formatted(name));
+                }
+                given.put(name, value);
             }
         }
         if (files.isEmpty()) {

@@ -1,5 +1,7 @@
 package io.muster.bench;
 
+import io.muster.flags.Booleans;
+import io.muster.flags.FlagScanner;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -20,26 +22,26 @@ public final class BenchOptions {
     /// @throws IllegalArgumentException naming the wrong argument
     public BenchOptions(String[] args, String... known) {
         usage = "; there are " + String.join(" ", known);
-        for (int i = 0; i < args.length; i++) {
-            String[] words = args[i].split("=", 2);
-            String name = words[0];
+        FlagScanner scanner = new FlagScanner(List.of(args));
+        while (scanner.next()) {
+            String name = scanner.flag();
             boolean isSwitch = List.of(known).contains(name);
             if (!isSwitch && List.of(known).stream().noneMatch(option -> option.startsWith(name + "="))) {
-                throw new IllegalArgumentException("unknown option " + args[i] + usage);
+                throw new IllegalArgumentException("unknown option " + scanner.argument() + usage);
             }
-            if (isSwitch || words.length == 2) {
-                values.put(name, isSwitch ? "true" : words[1]);
-            } else if (i + 1 < args.length) {
-                values.put(name, args[++i]);
-            } else {
+            String value = scanner.value(isSwitch);
+            if (value == null) {
                 throw new IllegalArgumentException("no value for " + name + usage);
+            } else if (isSwitch && Booleans.parse(value).isEmpty()) {
+                throw new IllegalArgumentException(name + " takes true or false, not '" + value + "'" + usage);
             }
+            values.put(name, value);
         }
     }
 
-    /// Whether a switch is there.
+    /// Whether a switch is on.
     public boolean isSet(String name) {
-        return values.containsKey(name);
+        return text(name).flatMap(Booleans::parse).orElse(false);
     }
 
     public Optional<String> text(String name) {

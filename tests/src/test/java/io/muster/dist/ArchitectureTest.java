@@ -32,7 +32,6 @@ class ArchitectureTest {
             "io.muster.keyspace.server.bootstrap.SrvRecords",
             "io.muster.keyspace.server.tls.",
             "io.muster.keyspace.server.log.UnusableDataDir",
-            "io.muster.keyspace.server.process.GoFlag",
             "io.muster.keyspace.server.process.Reason");
 
     /// Which of our own packages a module may name; the arrows of the picture.

@@ -1,19 +1,16 @@
 package io.muster.etcdctl.line;
 
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
+import io.muster.flags.Durations;
+import io.muster.flags.FlagScanner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A command line split into flags and words, by the rules of Go's `flag` package that scripts for etcdctl rely
-/// on. Flags have one dash or two, and are written `--name value` or `--name=value`. A value may begin with a
-/// dash. `--` ends the flags, and a lone `-` is a word. Commons CLI supports neither `--switch=false` nor a
-/// value that looks like a flag.
+/// The flags and words of an etcdctl or locksmith command line, checked against a table of [Flag]s.
 public final class Arguments {
     // Keyed by name: hashing the first record takes 8 ms, since it needs method handles.
     private final Map<String, String> values = new HashMap<>();
@@ -65,7 +62,7 @@ public final class Arguments {
     }
 
     public boolean isSet(Flag flag) {
-        return Boolean.parseBoolean(text(flag));
+        return Booleans.parse(text(flag)).orElse(false);
     }
 
     /// The given value, or the default.
@@ -78,29 +75,24 @@ public final class Arguments {
     }
 
     public Duration duration(Flag flag) {
-        return duration(text(flag));
+        return Durations.parse(text(flag), Durations.GO_MAX).orElseThrow();
     }
 
     private Arguments read(List<Flag> flags, List<String> line, int lastWord, boolean keepUnknown) throws BadFlag {
         boolean flagsFirst = false;
-        int next = 0;
-        while (next < line.size()) {
-            String word = line.get(next++);
-            if (word.equals("--")) {
+        FlagScanner scanner = new FlagScanner(line);
+        while (scanner.next()) {
+            if (scanner.isTerminator() || (scanner.isOperand() && words.size() >= lastWord)) {
+                words.addAll(scanner.rest());
                 break;
             }
-            if (!word.startsWith("-") || word.length() == 1) {
+            String word = scanner.argument();
+            if (scanner.isOperand()) {
                 flagsFirst |= words.isEmpty() && !values.isEmpty();
                 words.add(word);
-                if (words.size() <= lastWord) {
-                    continue;
-                }
-                break;
+                continue;
             }
-            int start = word.startsWith("--") ? 2 : 1;
-            int equals = word.indexOf('=', start);
-            String name = equals < 0 ? word.substring(start) : word.substring(start, equals);
-            Flag flag = named(flags, name);
+            Flag flag = named(flags, scanner.name());
             boolean precedesProgram = !words.isEmpty() && words.size() == lastWord - 1;
             if (flag == null && (flagsFirst || precedesProgram) && keepUnknown) {
                 unknownFlags.add(words.size());
@@ -110,21 +102,15 @@ public final class Arguments {
             if (flag == null) {
                 throw BadFlag.unknown(word);
             }
-            String value = equals < 0 ? null : word.substring(equals + 1);
-            if (value == null && flag.kind() == Flag.Kind.SWITCH) {
-                value = "true";
-            } else if (value == null) {
-                if (next == line.size() || (line.get(next).startsWith("-") && GoFlag.isHelp(line.get(next)))) {
-                    throw new BadFlag(word, "option " + word + " needs a value");
-                }
-                value = line.get(next++);
+            String value = scanner.value(flag.kind() == Flag.Kind.SWITCH);
+            if (value == null) {
+                throw new BadFlag(word, "option " + word + " needs a value");
             }
-            String given = checked(flag, value);
+            check(flag, value);
             // No lambda here: the first one of a process takes several milliseconds.
             String before = flag.kind() == Flag.Kind.LIST ? values.get(flag.name()) : null;
-            values.put(flag.name(), before == null ? given : before + "," + given);
+            values.put(flag.name(), before == null ? value : before + "," + value);
         }
-        words.addAll(line.subList(next, line.size()));
         return this;
     }
 
@@ -137,61 +123,28 @@ public final class Arguments {
         return null;
     }
 
-    private static String checked(Flag flag, String value) throws BadFlag {
-        return switch (flag.kind()) {
-            case TEXT, LIST -> value;
-            case SWITCH ->
-                switch (value) {
-                    case "1", "t", "T", "true", "TRUE", "True" -> "true";
-                    case "0", "f", "F", "false", "FALSE", "False" -> "false";
-                    default -> throw bad(flag, "true or false", value);
+    private static void check(Flag flag, String value) throws BadFlag {
+        String wanted =
+                switch (flag.kind()) {
+                    case TEXT, LIST -> null;
+                    case SWITCH -> Booleans.parse(value).isPresent() ? null : "true or false";
+                    case NUMBER -> isNumber(value) ? null : "a whole number";
+                    case DURATION ->
+                        Durations.parse(value, Durations.GO_MAX).isPresent() ? null : "a duration such as 5s or 500ms";
                 };
-            case NUMBER -> {
-                try {
-                    Long.decode(value);
-                    yield value;
-                } catch (NumberFormatException e) {
-                    throw bad(flag, "a whole number", value);
-                }
-            }
-            case DURATION -> {
-                try {
-                    duration(value);
-                    yield value;
-                } catch (IllegalArgumentException e) {
-                    throw bad(flag, "a duration such as 5s or 500ms", value);
-                }
-            }
-        };
+        if (wanted != null) {
+            String name = "-" + flag.name();
+            throw new BadFlag(name, "option " + name + " needs " + wanted + ", not '" + value + "'");
+        }
     }
 
-    /// Parses a duration in Go's notation: a series of numbers with units from `ns` to `h`.
-    public static Duration duration(String text) {
-        Matcher part = Pattern.compile("\\G(\\d+(?:\\.\\d*)?|\\.\\d+)(ns|us|µs|ms|s|m|h)")
-                .matcher(text);
-        double nanos = 0;
-        int end = 0;
-        while (part.find()) {
-            double unit =
-                    switch (part.group(2)) {
-                        case "ns" -> 1;
-                        case "us", "µs" -> 1e3;
-                        case "ms" -> 1e6;
-                        case "s" -> 1e9;
-                        case "m" -> 60e9;
-                        default -> 3600e9;
-                    };
-            nanos += Double.parseDouble(part.group(1)) * unit;
-            end = part.end();
+    private static boolean isNumber(String text) {
+        try {
+            Long.decode(text);
+            return true;
+        } catch (NumberFormatException e) {
+            return false;
         }
-        if (end == 0 || end != text.length()) {
-            throw new IllegalArgumentException("not a duration: " + text);
-        }
-        return Duration.ofNanos((long) nanos);
-    }
-
-    private static BadFlag bad(Flag flag, String wanted, String value) {
-        return new BadFlag("-" + flag.name(), "option -" + flag.name() + " needs " + wanted + ", not '" + value + "'");
     }
 
     /// A flag that is unknown or has an invalid value.

@@ -1,6 +1,6 @@
 package io.muster.discovery.flags;
 
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
 import io.muster.keyspace.server.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -39,7 +39,7 @@ public record FlagReader(Function<String, Optional<String>> given, List<String> 
     /// Whether a switch is on.
     public boolean isOn(String flag) {
         String value = text(flag).orElse("false");
-        Optional<Boolean> on = GoFlag.lenientTruth(value);
+        Optional<Boolean> on = Booleans.parseLenient(value);
         if (on.isEmpty()) {
             fault("Invalid " + flag + " '" + value + "' given: use true or false");
         }

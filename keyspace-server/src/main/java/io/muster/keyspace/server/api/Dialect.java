@@ -1,11 +1,11 @@
 package io.muster.keyspace.server.api;
 
+import io.muster.flags.Booleans;
 import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
-import io.muster.keyspace.server.process.GoFlag;
 import io.muster.keyspace.server.process.ProductVersion;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.EventJson;
@@ -56,7 +56,7 @@ public enum Dialect {
         if (this == V0_4) {
             return Optional.of(text.equals("true"));
         }
-        return GoFlag.truth(text);
+        return Booleans.parse(text);
     }
 
     /// Whether a TTL may have a sign. With a negative one, the key expires at once.

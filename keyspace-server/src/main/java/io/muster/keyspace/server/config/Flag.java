@@ -1,6 +1,8 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.process.GoFlag;
+import io.muster.flags.Booleans;
+import io.muster.flags.Durations;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -27,7 +29,9 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
         record Seconds() implements Kind {}
 
         /// A time with its unit, such as `500ms`.
-        record Timespan() implements Kind {}
+        record Timespan() implements Kind {
+            static final Duration MAX = Duration.ofDays(30);
+        }
 
         record Choice(List<String> words) implements Kind {}
 
@@ -73,12 +77,14 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
     Optional<String> fault(String value) {
         return switch (kind) {
             case Kind.Text _, Kind.Secret _, Kind.Bygone _ -> Optional.empty();
-            case Kind.Switch _ -> faultUnless(GoFlag.truth(value).isPresent(), "use true or false");
+            case Kind.Switch _ -> faultUnless(Booleans.parse(value).isPresent(), "use true or false");
             case Kind.Count _ -> faultUnless(value.matches("[0-9]+"), "use a whole number, not negative");
             case Kind.Seconds _ ->
                 faultUnless(value.matches("[0-9]{1,9}(\\.[0-9]{0,9})?"), "use a number of seconds, such as 1.5");
             case Kind.Timespan _ ->
-                faultUnless(GoDuration.parse(value).isPresent(), "use a time with its unit, such as 500ms, 2s or 1m");
+                faultUnless(
+                        Durations.parse(value, Kind.Timespan.MAX).isPresent(),
+                        "use a time with its unit, such as 500ms, 2s or 1m");
             case Kind.Choice choice ->
                 faultUnless(choice.words().contains(value), "use one of " + String.join(", ", choice.words()));
             case Kind.Urls _ -> ServerUrl.faultInUrls(value);

@@ -1,16 +1,16 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.flags.Booleans;
+import io.muster.flags.FlagScanner;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
-import io.muster.keyspace.server.process.GoFlag;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// The values of flags from the command line, the environment and, for etcd 0.4, files. Each value is checked
 /// alone, not yet against the others.
 ///
-/// Syntax and messages are those of Go's flag package, which etcd's users know. A flag has one or two dashes
-/// and is written `-flag=value` or `-flag value`. Switches never use the next argument, and the first
-/// argument without a dash ends the flags. Common Java parsers read `-name` as five short options, so they
-/// cannot be used.
+/// Messages are those of Go's flag package, which etcd's users know. The first operand ends the flags.
 final class FlagValues {
     private static final String PREFIX = "ETCD_";
-    private static final String COMPAT = "compat";
 
     private final FlagTable table;
     private final Dialect dialect;
@@ -40,7 +36,7 @@ final class FlagValues {
     FlagValues(List<String> args, Map<String, String> environment) {
         dialect = dialect(args, environment);
         table = EtcdFlags.of(dialect);
-        readArguments(new ArrayDeque<>(args));
+        readArguments(new FlagScanner(args));
         readEnvironment(new TreeMap<>(environment));
         if (dialect == Dialect.V0_4) {
             readFiles();
@@ -96,7 +92,7 @@ final class FlagValues {
     }
 
     boolean isOn(String name) {
-        return GoFlag.truth(text(name)).orElse(false);
+        return Booleans.parse(text(name)).orElse(false);
     }
 
     /// The value of a count. One that is too large is a fault, and gives the default.
@@ -151,39 +147,31 @@ final class FlagValues {
     // The meaning of other flags depends on this one, so it is read first.
     private static Dialect dialect(List<String> args, Map<String, String> environment) {
         String word = environment.getOrDefault(PREFIX + "COMPAT", "");
-        for (int i = 0; i < args.size(); i++) {
-            String flag = args.get(i).replaceFirst("^--?", "");
-            if (flag.equals(args.get(i))) {
-                continue;
-            }
-            if (flag.startsWith(COMPAT + "=")) {
-                word = flag.substring(COMPAT.length() + 1);
-            } else if (flag.equals(COMPAT) && i + 1 < args.size()) {
-                word = args.get(i + 1);
+        FlagScanner scanner = new FlagScanner(args);
+        while (scanner.next()) {
+            if (scanner.name().equals("compat")) {
+                word = Objects.requireNonNullElse(scanner.value(false), word);
             }
         }
         return Dialect.words().contains(word) ? Dialect.of(word) : Dialect.V2_3;
     }
 
-    private void readArguments(Deque<String> rest) {
-        while (!rest.isEmpty()) {
-            String argument = rest.removeFirst();
-            if (argument.equals("--") || argument.length() < 2 || argument.charAt(0) != '-') {
-                String stray = argument.equals("--") ? rest.peekFirst() : argument;
-                if (stray != null) {
-                    faults.add(ConfigReader.verifying("'" + stray + "' is not a valid flag"));
+    private void readArguments(FlagScanner scanner) {
+        while (scanner.next()) {
+            if (scanner.isTerminator() || scanner.isOperand()) {
+                if (!scanner.rest().isEmpty()) {
+                    faults.add(ConfigReader.verifying("'" + scanner.rest().getFirst() + "' is not a valid flag"));
                 }
                 return;
             }
-            readFlag(argument, rest);
+            readFlag(scanner);
         }
     }
 
-    private void readFlag(String argument, Deque<String> rest) {
-        GoFlag typed = GoFlag.of(argument);
-        String name = typed.name();
+    private void readFlag(FlagScanner scanner) {
+        String name = scanner.name();
         if (name.isEmpty() || name.startsWith("-")) {
-            usageFaults.add("bad flag syntax: " + argument);
+            usageFaults.add("bad flag syntax: " + scanner.argument());
             return;
         }
         Optional<Flag> found = table.named(name);
@@ -196,15 +184,11 @@ final class FlagValues {
             return;
         }
         Flag flag = found.get();
-        String value = typed.value();
-        if (value == null) {
-            value = flag.kind().standsAlone() ? "true" : rest.pollFirst();
-        }
-        if (value == null || (typed.value() == null && GoFlag.isHelp(value))) {
+        String text = scanner.value(flag.kind().standsAlone());
+        if (text == null) {
             usageFaults.add("flag needs an argument: -" + name);
             return;
         }
-        String text = value;
         String start = flag.kind() instanceof Kind.Switch ? "invalid boolean value \"" : "invalid value \"";
         String place = flag.kind() instanceof Kind.Switch ? "\" for -" : "\" for flag -";
         take(flag, text).ifPresent(reason -> usageFaults.add(start + text + place + name + ": " + reason));

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.flags.Durations;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryEtcd;
 import io.muster.keyspace.server.tls.TlsFiles;
@@ -97,6 +98,6 @@ record TokenFlags(FlagValues values, Consumer<String> faults) {
     }
 
     private Duration limit(String flag) {
-        return GoDuration.parse(values.text(flag)).orElseThrow();
+        return Durations.parse(values.text(flag), Flag.Kind.Timespan.MAX).orElseThrow();
     }
 }
