@@ -87,7 +87,7 @@ record HoldVerbs(String what, Key directory, String value, Duration ttl, List<St
     static Key named(String directory, String name) throws CommandFailure {
         Key key = Key.of(directory + "/" + name);
         if (!key.path().startsWith(directory + "/")) {
-            throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "'" + name + "' is no name: use one such as backup");
+            throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "invalid name '" + name + "' (example: backup)");
         }
         return key;
     }

@@ -87,7 +87,7 @@ record Row(Cluster cluster, Key directory, Duration ttl, Terminal terminal) {
             if (node.expiration() == null) {
                 throw CommandFailure.error(
                         ExitCode.BAD_ARGUMENTS,
-                        node.key() + " never expires, so it is nobody's place here: remove it, or use another name");
+                        node.key() + " has no TTL and is not a lock entry: remove it, or use another name");
             }
         }
     }

@@ -77,7 +77,7 @@ class RecipesTest {
         }
         for (String name : List.of("", "/", "..")) {
             assertEquals(
-                    "Error:  '" + name + "' is no name: use one such as backup\n",
+                    "Error:  invalid name '" + name + "' (example: backup)\n",
                     etcdctl("lock", name, "true").err());
         }
         assertEquals("Error:  give the lock a name\n", etcdctl("lock").err());

@@ -110,7 +110,7 @@ final class Rebooter {
             if (strategy == Strategy.BEST_EFFORT && !machine.runsMember()) {
                 return;
             }
-            LOG.info("a place in the reboot lock is given back later: {}", reason);
+            LOG.info("cannot release the reboot lock; retrying: {}", reason);
             time.pass(pause);
             pause = longer(pause);
         }

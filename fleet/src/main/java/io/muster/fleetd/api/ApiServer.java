@@ -141,7 +141,7 @@ public final class ApiServer implements AutoCloseable {
     /// Listens on the socket that the process has as standard input, which works once in a process.
     public void listenOnInherited() throws IOException {
         if (!(System.inheritedChannel() instanceof ServerSocketChannel socket)) {
-            throw new IOException("standard input is no listening socket: the socket unit needs ListenStream=");
+            throw new IOException("stdin is not a listening socket: the socket unit needs ListenStream=");
         }
         if (socket.getLocalAddress() instanceof UnixDomainSocketAddress) {
             UnixDomainServerConnector connector = new UnixDomainServerConnector(server, 0, 1, http);

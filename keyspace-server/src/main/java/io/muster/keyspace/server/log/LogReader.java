@@ -173,7 +173,7 @@ final class LogReader {
 
     private void replay(Path path, SegmentScan scan, long sequence) {
         if (scan.records().isEmpty() || !(scan.records().getFirst() instanceof LogRecord.Head head)) {
-            throw new UnusableDataDir("log file " + path + " has no valid beginning; restore it, or remove the data"
+            throw new UnusableDataDir("log file " + path + " has an invalid header; restore it, or remove the data"
                     + " directory and let the member join again");
         }
         checkHead(path, head, sequence);
