@@ -42,7 +42,7 @@ public final class BootedCluster implements AutoCloseable {
     public static BootedCluster start(Image image, Path directory, Path userData, int discoveryPort) {
         BootedCluster cluster = new BootedCluster(image, directory, userData, discoveryPort);
         try {
-            Eventually.await("the discovery server to answer", START_LIMIT, () -> {
+            Eventually.await("the discovery server to respond", START_LIMIT, () -> {
                 cluster.discovery.requireAlive();
                 return cluster.discovery().get("/health").ok();
             });
@@ -62,7 +62,7 @@ public final class BootedCluster implements AutoCloseable {
     public String newToken(int size) throws IOException {
         V2Client.Reply reply = discovery().get("/new?size=" + size);
         if (!reply.ok()) {
-            throw new IllegalStateException("the discovery server gave no token: " + reply);
+            throw new IllegalStateException("the discovery server returned no token: " + reply);
         }
         return reply.body();
     }

@@ -27,7 +27,7 @@ public record BootedNode(String name, int portBase, Path root, ServerProcess pro
                         line.substring(line.indexOf("plan:") + "plan:".length()).strip())
                 .orElseGet(() -> {
                     process.requireAlive();
-                    throw new IllegalStateException(name + " has not told its plan yet");
+                    throw new IllegalStateException(name + " has not printed its boot plan yet");
                 });
     }
 }

@@ -89,13 +89,13 @@ public final class Demo {
     private String bootNodes(List<Integer> portBases) throws IOException {
         say(
                 "discovery",
-                cluster.discovery().base() + " says " + cluster.discovery().get("/health"));
+                cluster.discovery().base() + " health: " + cluster.discovery().get("/health"));
         String token = cluster.newToken(SIZE);
         say("token", token);
         for (int i = 0; i < SIZE; i++) {
             BootedNode node = cluster.boot("core-0" + (i + 1), portBases.get(i), token);
             Eventually.await(node.name() + "'s plan", LIMIT, () -> !node.plan().isEmpty());
-            say(node.name(), "plans " + node.plan());
+            say(node.name(), "boot plan: " + node.plan());
         }
         sayRegistered(token);
         cluster.awaitHealthy();
@@ -107,7 +107,7 @@ public final class Demo {
     private void sayRegistered(String token) {
         String path = token.substring(cluster.discovery().base().length());
         JsonNode registrants = Eventually.await(
-                SIZE + " registrants",
+                SIZE + " registrations",
                 LIMIT,
                 () -> cluster.discovery()
                         .get(path + "?sorted=true")
@@ -133,7 +133,7 @@ public final class Demo {
 
     private void sayMembers() throws IOException {
         JsonNode members = Eventually.await(
-                "each member to publish its addresses",
+                "each member to publish its client URLs",
                 LIMIT,
                 () -> cluster.nodes()
                         .getFirst()
@@ -183,13 +183,13 @@ public final class Demo {
         say(
                 "killed",
                 leader.name() + ", the leader, with SIGKILL: process "
-                        + leader.process().pid() + " is " + (leader.process().isAlive() ? "alive" : "gone"));
+                        + leader.process().pid() + " is " + (leader.process().isAlive() ? "running" : "terminated"));
         BootedNode successor = sayElected();
         write(successor, "/after", "the leader was lost");
         BootedNode back = cluster.reboot(leader, token);
         Eventually.await(
                 back.name() + " to be healthy", LIMIT, () -> back.client().healthy());
-        say("restarted", back.name() + " says " + back.client().get("/health"));
+        say("restarted", back.name() + " health: " + back.client().get("/health"));
         awaitRead(back, "/after", "the leader was lost");
         awaitRead(back, "/greeting", "hello");
     }
@@ -198,18 +198,18 @@ public final class Demo {
         for (BootedNode node : cluster.nodes()) {
             int code = node.process().stop();
             if (code != 0) {
-                throw new IllegalStateException(node.name() + " ended with " + code + ":\n"
+                throw new IllegalStateException(node.name() + " exited with code " + code + ":\n"
                         + node.process().output());
             }
             say("stopped", node.name() + " with exit code " + code);
         }
-        out.println("The cluster formed, outlived its leader and lost nothing.");
+        out.println("The cluster survived a leader failure with no data loss.");
     }
 
     private void invite() {
         List<BootedNode> nodes = cluster.nodes();
         out.println();
-        out.println("A healthy cluster of three is running; Ctrl-C ends it. In another terminal:");
+        out.println("A three-member cluster is running. Press Ctrl-C to stop it. In another terminal, try:");
         out.println("  curl -L " + nodes.get(0).client().base() + "/v2/keys/greeting");
         out.println("  dist/target/muster/bin/etcdctl --endpoints "
                 + nodes.get(1).client().base() + " set /message 'hello world'");

@@ -47,22 +47,22 @@ class ConsoleIT extends InBrowser {
     @Test
     void membersComeAndGoByThemselves() {
         browser.open(url + "/");
-        browser.await("h1", "All 3 members work");
+        browser.await("h1", "All 3 members are healthy");
         assertEquals(1, browser.all(".members .pill").size(), "one leads");
         assertEquals(3, browser.all(".members dl").size(), "all tell how they are");
         browser.pictures(PICTURES, "members");
 
         cluster.process(2).kill();
-        browser.await("h1", "2 of 3 members answer");
-        browser.await(".members .error", "If it is lost for good: etcdctl member remove");
-        assertTrue(browser.text("#status").contains("If it loses another member, nothing can be written."));
+        browser.await("h1", "2 of 3 members are reachable");
+        browser.await(".members .error", "if it is permanently lost: etcdctl member remove");
+        assertTrue(browser.text("#status").contains("If another member fails, quorum is lost and writes stop."));
         browser.pictures(PICTURES, "member-lost");
         cluster.process(1).kill();
-        browser.await("h1", "1 of 3 members answer, and 2 are needed");
+        browser.await("h1", "1 of 3 members are reachable; quorum requires 2");
 
         cluster.restart(1);
         cluster.restart(2);
-        browser.await("h1", "All 3 members work");
+        browser.await("h1", "All 3 members are healthy");
         cluster.awaitHealthy();
     }
 
@@ -86,7 +86,7 @@ class ConsoleIT extends InBrowser {
         browser.await("#text", "theirs");
         assertEquals("mine", browser.find("#value").getDomProperty("value"), "an open form stays");
         browser.find("#form button").click();
-        browser.await("#error", "Somebody else has changed this key meanwhile.");
+        browser.await("#error", "Another client modified this key.");
         browser.pictures(PICTURES, "key-changed-meanwhile");
         // the status is 409, which the browser mentions
         assertEquals(1, browser.complaints().size());
@@ -130,7 +130,7 @@ class ConsoleIT extends InBrowser {
                 .equals(before));
         client.put("/v2/keys/short?ttl=3", "x");
         browser.open(url + "/keys/short");
-        browser.await(".lead", "There is no such key.");
+        browser.await(".lead", "Key not found.");
         browser.await(".changes", "expired");
     }
 
@@ -146,7 +146,7 @@ class ConsoleIT extends InBrowser {
 
         assertEquals("<script>document.title='pwned'</script>", browser.text("#text"));
         assertTrue(browser.title().startsWith("/plain/<b>bold"), browser.title());
-        assertTrue(browser.text("noscript").contains("Reload it"));
+        assertTrue(browser.text("noscript").contains("Reload the page"));
     }
 
     @Test
@@ -159,10 +159,10 @@ class ConsoleIT extends InBrowser {
         json("enable", "", "");
         try {
             browser.open(url + "/keys/team");
-            browser.await("h1", "Guests may not read /team");
+            browser.await("h1", "Guests cannot read /team");
             browser.all("nav a").getLast().click();
             logIn("ann", "wrong");
-            browser.await("#error", "This name and password do not belong together.");
+            browser.await("#error", "Invalid username or password.");
             browser.pictures(PICTURES, "log-in");
             logIn("ann", "anns");
             browser.await("h1", "team");
@@ -170,11 +170,11 @@ class ConsoleIT extends InBrowser {
             assertEquals(0, browser.all("textarea").size(), "ann may not write");
 
             browser.open(url + "/keys");
-            browser.await("h1", "ann may not read /");
+            browser.await("h1", "ann cannot read /");
             browser.pictures(PICTURES, "refused");
             browser.find("nav button").click();
             browser.open(url + "/keys/team");
-            browser.await("h1", "Guests may not read /team");
+            browser.await("h1", "Guests cannot read /team");
             // what is refused has status 403, which the browser mentions
             assertEquals(4, browser.complaints().size());
         } finally {

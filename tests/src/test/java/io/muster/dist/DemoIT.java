@@ -25,6 +25,6 @@ class DemoIT {
 
         assertEquals(0, demo.exitCode(), demo.output() + demo.errors());
         assertTrue(
-                demo.output().endsWith("The cluster formed, outlived its leader and lost nothing.\n"), demo.output());
+                demo.output().endsWith("The cluster survived a leader failure with no data loss.\n"), demo.output());
     }
 }

@@ -145,7 +145,7 @@ class PagesIT extends InBrowser {
     void sizeThatWillNotDoIsExplainedBesideTheField() {
         browser.open(url + "/new?size=1000");
 
-        assertEquals("“1000” will not do: a cluster has 1 to 100 members.", browser.text("#size-error"));
+        assertEquals("“1000” is not a valid cluster size. Enter 1 to 100.", browser.text("#size-error"));
         assertEquals("true", browser.find("#size").getDomAttribute("aria-invalid"));
         assertEquals("1000", browser.find("#size").getDomProperty("value"));
         // the status is 400, which the browser mentions

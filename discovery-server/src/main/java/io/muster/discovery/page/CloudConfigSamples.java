@@ -16,13 +16,13 @@ final class CloudConfigSamples {
                 new Sample(
                         "etcd2",
                         "etcd 2 and later",
-                        "Clients use port 2379, and older ones port 4001. Members use port 2380.",
+                        "Clients use port 2379 (legacy: 4001). Peers use port 2380.",
                         etcd2(url, "", ""),
                         true),
                 new Sample(
                         "fleet",
                         "etcd 2 and fleet",
-                        "fleet runs systemd units on the machines of the cluster.",
+                        "fleet schedules systemd units across the cluster.",
                         etcd2(url, """
                                   fleet:
                                     public-ip: $private_ipv4

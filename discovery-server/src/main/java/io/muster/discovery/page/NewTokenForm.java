@@ -36,7 +36,7 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
         try {
             parsed = ClusterSize.parse(size, permissive);
         } catch (ClusterSize.Refused refused) {
-            String text = pages.home(base, size, "“" + size + "” will not do: a cluster has 1 to 100 members.");
+            String text = pages.home(base, size, "“" + size + "” is not a valid cluster size. Enter 1 to 100.");
             HtmlResponse.answer(400, text, response, callback);
             return;
         }

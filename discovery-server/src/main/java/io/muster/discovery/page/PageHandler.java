@@ -87,13 +87,13 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
                 task.run();
             } catch (RegistryFull e) {
                 String text = pages.trouble(
-                        "No new tokens now",
-                        "This service has reached its limit of tokens. Existing tokens still work. Try again later.");
+                        "Token limit reached",
+                        "This service has reached its token limit. Existing tokens still work. Try again later.");
                 HtmlResponse.answer(503, text, response, callback);
             } catch (RegistryUnavailable e) {
                 String text = pages.trouble(
-                        "Not available now",
-                        "The storage for tokens does not answer. No token is lost. Try again soon.");
+                        "Service unavailable",
+                        "The token store is unreachable. No tokens have been lost. Try again shortly.");
                 HtmlResponse.answer(503, text, response, callback);
             } catch (RuntimeException e) {
                 Response.writeError(request, response, callback, e);

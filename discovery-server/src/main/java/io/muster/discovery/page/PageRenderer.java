@@ -103,8 +103,8 @@ public final class PageRenderer {
     /// The page for an unknown token.
     String unknown(String token) {
         return trouble(
-                "No such token",
-                "The token " + token + " is unknown here, or it expired long ago. A token has 32 digits and letters:"
-                        + " check that the address is complete.");
+                "Token not found",
+                "The token " + token + " does not exist or expired long ago. A token has 32 hexadecimal digits:"
+                        + " check that the URL is complete.");
     }
 }

@@ -83,13 +83,13 @@ record TokenPage(
     /// @param join how nodes register; null for a read-only name
     static TokenPage of(String name, TokenView view, Assets assets, @Nullable Invitation join) {
         List<Fact> facts = new ArrayList<>();
-        view.created().ifPresent(at -> facts.add(new Fact("Made", Moment.of(at))));
+        view.created().ifPresent(at -> facts.add(new Fact("Created", Moment.of(at))));
         String headline =
                 switch (view.state()) {
                     case TokenView.Waiting waiting ->
                         "Waiting for " + waiting.more() + (waiting.more() == 1 ? " more member" : " more members");
                     case TokenView.Complete complete -> {
-                        complete.at().ifPresent(at -> facts.add(new Fact("Complete", Moment.of(at))));
+                        complete.at().ifPresent(at -> facts.add(new Fact("Completed", Moment.of(at))));
                         yield "The cluster is complete";
                     }
                     case TokenView.Expired expired -> {
@@ -101,12 +101,11 @@ record TokenPage(
         String explanation =
                 switch (view.state()) {
                     case TokenView.Waiting _ ->
-                        "Registered machines wait for the others. The cluster starts when all have registered.";
+                        "The cluster starts when all initial members have registered.";
                     case TokenView.Complete _ ->
-                        "All members have registered and know each other. This token is used up: create another one for"
-                                + " the next cluster.";
+                        "All initial members have registered. Each new cluster needs a new token.";
                     case TokenView.Expired _ ->
-                        "Nodes can no longer find it. This page shows its last state. Create another token to start a cluster.";
+                        "It can no longer be used. This page shows its last state. Create a new token.";
                 };
         boolean open = view.state() instanceof TokenView.Waiting;
         String counted = "(" + view.members().size() + " of " + view.size() + ") ";

@@ -27,15 +27,15 @@ record ClusterPart(
                 : answering < all
                         ? new State(
                                 "waiting",
-                                "Impaired",
-                                answering + " of " + all + " members answer",
-                                "The cluster serves as before. " + spare(answering - needed))
+                                "Degraded",
+                                answering + " of " + all + " members are reachable",
+                                "The cluster still has quorum. " + spare(answering - needed))
                         : troubled
                                 ? new State(
                                         "waiting",
-                                        "Impaired",
+                                        "Degraded",
                                         "A member has a problem",
-                                        "Below is which one, and what to do.")
+                                        "See the member list for details.")
                                 : new State("complete", "Healthy", healthy(all), advice(all, needed));
         return new ClusterPart(
                 state.state(),
@@ -54,30 +54,30 @@ record ClusterPart(
                 ? new State(
                         "broken",
                         "No leader",
-                        answering + " of " + all + " members answer, and " + needed + " are needed",
-                        "Nothing can be written until then. Keys can be read, as this member knows them.")
+                        answering + " of " + all + " members are reachable; quorum requires " + needed,
+                        "Writes fail until quorum is restored. Reads from this member may be stale.")
                 : new State(
                         "waiting",
                         "No leader",
-                        "The members are electing a leader",
-                        "Writes wait until it is there, which takes a second or two.");
+                        "Leader election in progress",
+                        "Writes wait until a leader is elected, usually for one or two seconds.");
     }
 
     private static String healthy(int all) {
-        return all == 1 ? "The member works" : "All " + all + " members work";
+        return all == 1 ? "The member is healthy" : "All " + all + " members are healthy";
     }
 
     private static String advice(int all, int needed) {
         return switch (all) {
-            case 1 -> "It is the only one. A cluster of three survives the loss of a member.";
-            case 2 -> "If one is lost, nothing can be written. Add a third, and the cluster survives that.";
+            case 1 -> "A single member has no fault tolerance. Three members tolerate one failure.";
+            case 2 -> "If either member fails, writes stop. Add a third member to tolerate one failure.";
             default -> spare(all - needed);
         };
     }
 
     private static String spare(int members) {
         return members == 0
-                ? "If it loses another member, nothing can be written."
-                : "It survives the loss of " + (members == 1 ? "a member." : members + " members.");
+                ? "If another member fails, quorum is lost and writes stop."
+                : "It tolerates " + (members == 1 ? "one member failure." : members + " member failures.");
     }
 }

@@ -124,7 +124,7 @@ public final class Console implements AutoCloseable {
                 @Override
                 public void onFault(RequestBody.Fault fault) {
                     int status = fault == RequestBody.Fault.TOO_LARGE ? 413 : 503;
-                    Response.writeError(request, response, callback, status, "the form was not read: " + fault);
+                    Response.writeError(request, response, callback, status, "cannot read the form: " + fault);
                 }
             });
         }
@@ -149,7 +149,7 @@ public final class Console implements AutoCloseable {
                             response,
                             callback,
                             visitor -> later(request, response, callback, () -> {
-                                String error = "This name and password do not belong together.";
+                                String error = "Invalid username or password.";
                                 show(entry(visitor, form, 403, name, error), response, callback);
                             }));
                 }

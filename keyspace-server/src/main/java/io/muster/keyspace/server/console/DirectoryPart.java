@@ -61,7 +61,7 @@ record DirectoryPart(
         Survey.Findings findings = survey.search(key, text, after, ROWS_MAX, LOOKED_MAX);
         KeyLink next = findings.next()
                 .map(last -> new KeyLink(
-                        "Search on",
+                        "Continue search",
                         address + "?search=" + PageFields.encode(text) + "&after=" + PageFields.encode(last.path())))
                 .orElse(null);
         return new DirectoryPart(

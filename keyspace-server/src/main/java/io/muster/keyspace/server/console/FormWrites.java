@@ -26,24 +26,24 @@ record FormWrites(Keyspace keyspace, Limit pending) {
         String action = form.get("action");
         if (action.equals("create")) {
             if (form.get("name").isEmpty()) {
-                return refused(400, "A key needs a name.");
+                return refused(400, "A key name is required.");
             }
             key = page.child(form.asWritten("name"));
         }
         if (!visitor.mayWrite(key)) {
-            return refused(403, "You may not write " + KeyLink.shown(key.path()) + ".");
+            return refused(403, "You do not have write permission for " + KeyLink.shown(key.path()) + ".");
         }
         String ttl = form.get("ttl");
         if (!ttl.isEmpty()
                 && (!ttl.matches("[0-9]+") || ttl.length() > SECONDS_DIGITS_MAX || Long.parseLong(ttl) < 1)) {
-            return refused(400, "“" + ttl + "” will not do: write how many seconds the key lives, or nothing.");
+            return refused(400, "“" + ttl + "” is not a valid TTL. Enter a number of seconds, or leave it empty.");
         }
         KeyCommand command = command(action, key, form, ttl.isEmpty() ? null : Duration.ofSeconds(Long.parseLong(ttl)));
         if (command == null) {
-            return refused(400, "“" + action + "” is not something that a form here asks for.");
+            return refused(400, "“" + action + "” is not a supported form action.");
         }
         if (!pending.enter()) {
-            return refused(503, "Too many writes wait at this member: try again.");
+            return refused(503, "This member has too many pending writes. Try again.");
         }
         try {
             return switch (keyspace.submit(command).join()) {
@@ -82,20 +82,20 @@ record FormWrites(Keyspace keyspace, Limit pending) {
             case COMPARE_FAILED ->
                 refused(
                         409,
-                        "Somebody else has changed this key meanwhile. Above is what it holds now. "
+                        "Another client modified this key. Its current value is shown above. "
                                 + (isRemoval
-                                        ? "To delete that, delete again."
-                                        : "To replace that with yours, save again."));
-            case KEY_NOT_FOUND -> refused(409, "This key is gone meanwhile. To make it anew, save again.");
-            case KEY_EXISTS -> refused(409, name + " exists already: open it to change it.");
+                                        ? "Delete again to confirm."
+                                        : "Save again to overwrite it."));
+            case KEY_NOT_FOUND -> refused(409, "This key no longer exists. Save again to recreate it.");
+            case KEY_EXISTS -> refused(409, name + " already exists. Open it to edit it.");
             case NOT_A_FILE -> refused(409, name + " is a directory.");
-            case NOT_A_DIRECTORY -> refused(409, failure.cause() + " holds a value, so no key can be below it.");
-            case DIRECTORY_NOT_EMPTY -> refused(409, name + " is not empty: delete what is in it first.");
+            case NOT_A_DIRECTORY -> refused(409, failure.cause() + " is not a directory and cannot contain keys.");
+            case DIRECTORY_NOT_EMPTY -> refused(409, name + " is not empty. Delete its contents first.");
             case RAFT_INTERNAL ->
                 refused(
                         503,
-                        "The members did not confirm it (" + failure.cause()
-                                + "). It may have been done or not: look before you try again.");
+                        "The write was not confirmed (" + failure.cause()
+                                + "). It may still have been applied. Check the key before retrying.");
             default -> refused(400, failure.code().message() + ": " + failure.cause());
         };
     }

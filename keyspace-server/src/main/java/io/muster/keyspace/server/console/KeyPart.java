@@ -59,8 +59,7 @@ record KeyPart(
                 Held.of(node),
                 mayWrite && fits ? KeyForm.of(node) : null,
                 mayWrite && !fits
-                        ? "This value is too long for a form, or has bytes that a form cannot keep: change it with"
-                                + " etcdctl."
+                        ? "This value is too large or has bytes that a form cannot preserve. Edit it with etcdctl."
                         : NOTHING,
                 NOTHING,
                 changes);

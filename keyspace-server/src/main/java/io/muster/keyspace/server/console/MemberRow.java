@@ -48,10 +48,10 @@ record MemberRow(
 
     private static String trouble(MemberInfo member, boolean answers, @Nullable MemberFigures figures) {
         if (!answers && member.name().isEmpty()) {
-            return "It has not started yet: start it with the settings that “etcdctl member add” printed.";
+            return "Not started. Start it with the settings that “etcdctl member add” printed.";
         }
         if (!answers) {
-            return "It does not answer: start it. If it is lost for good: etcdctl member remove " + member.hexId();
+            return "Unreachable. Restart it or, if it is permanently lost: etcdctl member remove " + member.hexId();
         }
         return figures == null ? "" : figures.trouble();
     }

@@ -10,10 +10,10 @@ record RefusedPart(String headline, String explanation, List<KeyLink> readable) 
     static RefusedPart of(Key key, Visitor visitor) {
         String who = visitor.name().isEmpty() ? "Guests" : visitor.name();
         return new RefusedPart(
-                who + " may not read " + KeyLink.shown(key.path()),
+                who + " cannot read " + KeyLink.shown(key.path()),
                 visitor.name().isEmpty()
-                        ? "Log in as a user who may."
-                        : "Log in as another user, or let “etcdctl role grant” give a role of this one the permission.",
+                        ? "Log in as a user with read permission."
+                        : "Log in as another user, or add read permission with “etcdctl role grant”.",
                 visitor.readable().stream()
                         .map(pattern -> pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern)
                         .map(Key::of)

@@ -69,12 +69,12 @@ class ConsoleTest {
 
         HttpResponse<String> refused = post("/keys/a", Map.of("action", "save", "index", seen, "value", "mine"));
         assertEquals(409, refused.statusCode());
-        assertTrue(refused.body().contains("Somebody else has changed this key meanwhile."));
+        assertTrue(refused.body().contains("Another client modified this key."));
         assertTrue(refused.body().contains(">theirs</code>"), "what it holds");
         assertTrue(refused.body().contains("\nmine</textarea>"), "what I wrote");
         HttpResponse<String> kept = post("/keys/a", Map.of("action", "delete", "index", seen));
         assertEquals(409, kept.statusCode());
-        assertTrue(kept.body().contains("To delete that, delete again."));
+        assertTrue(kept.body().contains("Delete again to confirm."));
         assertTrue(kept.body().contains("\ntheirs</textarea>"), "who saves now must not save nothing");
 
         String now = index(refused.body());
@@ -93,20 +93,20 @@ class ConsoleTest {
 
         HttpResponse<String> again = post("/keys", form);
         assertEquals(409, again.statusCode());
-        assertTrue(again.body().contains("/b c/d&amp;e exists already: open it to change it."));
+        assertTrue(again.body().contains("/b c/d&amp;e already exists. Open it to edit it."));
         assertTrue(again.body().contains("value=\"b c/d&amp;e\""), "the form keeps what was written");
     }
 
     @Test
     void badFormsAreExplained() throws Exception {
-        assertTrue(post("/keys", Map.of("action", "create", "name", " ")).body().contains("A key needs a name."));
+        assertTrue(post("/keys", Map.of("action", "create", "name", " ")).body().contains("A key name is required."));
         assertTrue(post("/keys", Map.of("action", "create", "name", "x", "ttl", "soon"))
                 .body()
-                .contains("“soon” will not do: write how many seconds the key lives, or nothing."));
+                .contains("“soon” is not a valid TTL. Enter a number of seconds, or leave it empty."));
         put("/v2/keys/file", "x");
         assertTrue(post("/keys/file", Map.of("action", "create", "name", "below", "value", ""))
                 .body()
-                .contains("/file holds a value, so no key can be below it."));
+                .contains("/file is not a directory and cannot contain keys."));
         assertEquals(400, post("/keys", Map.of()).statusCode());
     }
 
@@ -127,7 +127,7 @@ class ConsoleTest {
         assertTrue(value("/windows").contains("\"value\":\"a\\r\\nb\\r\\nc\\r\\n\""));
         String mixed = get("/keys/mixed").body();
         assertFalse(mixed.contains("<textarea"));
-        assertTrue(mixed.contains("change it with etcdctl."));
+        assertTrue(mixed.contains("Edit it with etcdctl."));
     }
 
     @Test
@@ -160,7 +160,7 @@ class ConsoleTest {
 
         HttpResponse<String> guest = get("/keys");
         assertEquals(403, guest.statusCode());
-        assertTrue(guest.body().contains("Guests may not read /"));
+        assertTrue(guest.body().contains("Guests cannot read /"));
         assertEquals(
                 403, post("/log-in", Map.of("name", "ann", "password", "no")).statusCode());
 
@@ -175,7 +175,7 @@ class ConsoleTest {
         assertTrue(get("/keys/team/note", session).body().contains("<textarea"));
         HttpResponse<String> refused = get("/keys/secret", session);
         assertEquals(403, refused.statusCode());
-        assertTrue(refused.body().contains("ann may not read /secret"));
+        assertTrue(refused.body().contains("ann cannot read /secret"));
         assertTrue(refused.body().contains("href=\"/keys/team\""), "what ann may read");
         assertFalse(refused.body().contains("theirs"));
         HttpRequest.Builder api =
@@ -199,7 +199,7 @@ class ConsoleTest {
         send(HttpRequest.newBuilder(server.uri("/v2/keys/team/note"))
                 .header("Authorization", "Basic " + root)
                 .DELETE());
-        assertTrue(update(updates).contains("Guests may not read /team"), "what was open shows nothing more");
+        assertTrue(update(updates).contains("Guests cannot read /team"), "what was open shows nothing more");
     }
 
     private static String update(Iterator<String> lines) {
