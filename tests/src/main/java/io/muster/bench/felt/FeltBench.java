@@ -18,8 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/// The benchmark `./muster bench felt`: what a person feels first, how much better ours is there than real etcd,
-/// and what should be reached.
+/// The benchmark `./muster bench felt`: latency, startup, memory and throughput, compared with etcd.
 public final class FeltBench {
     private static final List<Trial> TRIALS = List.of(
             new WatchTrial(),
@@ -54,18 +53,18 @@ public final class FeltBench {
             OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
             out.printf(
                     Locale.ROOT,
-                    "file system %s, %d processors, load before the start %.1f%n",
+                    "file system %s, %d processors, initial load average %.1f%n",
                     Directories.diskType(data),
                     system.getAvailableProcessors(),
                     system.getSystemLoadAverage());
             if (!image.startsFast()) {
-                out.println("programs of " + image.home() + " start slowly, for their jars have other times than when"
-                        + " they were built; copy an image with cp -a");
+                out.println("programs in " + image.home() + " start slowly because the modification times of their jars"
+                        + " have changed; copy a distribution with cp -a");
             }
             Map<String, List<String>> servers = servers(image);
             Results results = new Results(List.copyOf(servers.keySet()));
             if (results.peers().size() == 1) {
-                out.println("no real etcd with a v2 API on the PATH (Debian: apt-get install etcd-server): no ratios");
+                out.println("no etcd with a v2 API on the PATH (Debian: apt-get install etcd-server): no ratios");
             }
             measure(out, new Stage(image, servers, data, rows, results));
             ImageSizes.print(image, out);

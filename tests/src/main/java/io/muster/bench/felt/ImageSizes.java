@@ -24,7 +24,7 @@ final class ImageSizes {
                 out.println(file.getFileName() + " " + megabytes(file));
             }
         }
-        StringBuilder line = new StringBuilder("unpacked image " + megabytes(image.home()));
+        StringBuilder line = new StringBuilder("unpacked distribution " + megabytes(image.home()));
         for (String part : LARGEST) {
             if (Files.exists(image.home().resolve(part))) {
                 line.append(", ")

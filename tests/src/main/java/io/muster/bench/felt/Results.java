@@ -25,7 +25,7 @@ record Results(List<String> peers, Map<Row, Map<String, List<Double>>> figures) 
     String head() {
         StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-16s%-50s", "", ""));
         peers.forEach(peer -> line.append(String.format(Locale.ROOT, "%13s", peer)));
-        return line + "   ratio    goal";
+        return line + "   ratio";
     }
 
     boolean has(Row row) {
@@ -34,12 +34,10 @@ record Results(List<String> peers, Map<Row, Map<String, List<Double>>> figures) 
 
     String line(Row row) {
         List<Double> medians = peers.stream().map(peer -> median(row, peer)).toList();
-        double ours = medians.getFirst();
-        double ratio = medians.size() == 2 ? row.ratio(ours, medians.getLast()) : Double.NaN;
+        double ratio = medians.size() == 2 ? row.ratio(medians.getFirst(), medians.getLast()) : Double.NaN;
         StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-16s%-50s", row.word(), row.title()));
         medians.forEach(median -> line.append(String.format(Locale.ROOT, "%13s", shown(median))));
-        line.append(String.format(Locale.ROOT, "%8s%8s", ratio(ratio), row.goal()));
-        return line + (row.isMissed(ours, ratio) ? "  missed" : "");
+        return line + String.format(Locale.ROOT, "%8s", ratio(ratio));
     }
 
     private double median(Row row, String peer) {

@@ -10,59 +10,42 @@ import java.util.stream.Collectors;
 
 /// The rows of the table, in its order.
 enum Row {
-    WATCH_POLLS("write to the last of 10,000 long polls told, ms", Goal.LESS, 1.2),
-    WATCH_STREAMS("write to the last of 1,000 streams told, ms", Goal.LESS, 1.2),
-    WATCH_P99("p99 of an unrelated write beside the polls, ms", Goal.LESS, 1),
-    FIRST_WRITES("first 2,000 writes of a fresh process, s", Goal.LESS, 0.8),
-    MEMORY("idle member, resident MB", Goal.AT_MOST, 90),
-    MEMORY_KEYS("member with 200,000 keys of 1 KB, resident MB", Goal.LESS, 1),
-    ETCDCTL("etcdctl get, ms", Goal.LESS, 0.35),
-    RESTART("restart of three members after 300,000 writes, s", Goal.LESS, 0.8),
-    CATCH_UP("catch-up of a member that was down, s", Goal.LESS, 0.8),
-    TLS_CONNECTIONS("new TLS connections a second", Goal.MORE, 1),
-    TLS_READS("p99 of reads with TLS, ms", Goal.LESS, 1),
-    WRITES_1("writes a second, 1 client", Goal.MORE, 2),
-    WRITES_16("writes a second, 16 clients", Goal.MORE, 2.5),
-    WRITES_64("writes a second, 64 clients", Goal.MORE, 3),
-    WRITES_256("writes a second, 256 clients", Goal.MORE, 3),
-    WRITES_P99("p99 of writes, 256 clients, ms", Goal.LESS, 1),
-    READS_1("local reads a second, 1 client", Goal.MORE, 2),
-    READS_16("local reads a second, 16 clients", Goal.MORE, 2),
-    READS_64("local reads a second, 64 clients", Goal.MORE, 2),
-    READS_256("local reads a second, 256 clients", Goal.MORE, 2);
+    WATCH_POLLS("one event to 10,000 long polls, ms", Better.LOWER),
+    WATCH_STREAMS("one event to 1,000 watch streams, ms", Better.LOWER),
+    WATCH_P99("p99 write latency with 10,000 long polls, ms", Better.LOWER),
+    FIRST_WRITES("first 2,000 writes after startup, s", Better.LOWER),
+    MEMORY("RSS of an idle member, MB", Better.LOWER),
+    MEMORY_KEYS("RSS with 200,000 keys of 1 KB, MB", Better.LOWER),
+    ETCDCTL("etcdctl get, ms", Better.LOWER),
+    RESTART("restart of three members after 300,000 writes, s", Better.LOWER),
+    CATCH_UP("catch-up of a member after downtime, s", Better.LOWER),
+    TLS_CONNECTIONS("new TLS connections/s", Better.HIGHER),
+    TLS_READS("p99 read latency with TLS, ms", Better.LOWER),
+    WRITES_1("writes/s, 1 client", Better.HIGHER),
+    WRITES_16("writes/s, 16 clients", Better.HIGHER),
+    WRITES_64("writes/s, 64 clients", Better.HIGHER),
+    WRITES_256("writes/s, 256 clients", Better.HIGHER),
+    WRITES_P99("p99 write latency, 256 clients, ms", Better.LOWER),
+    READS_1("local reads/s, 1 client", Better.HIGHER),
+    READS_16("local reads/s, 16 clients", Better.HIGHER),
+    READS_64("local reads/s, 64 clients", Better.HIGHER),
+    READS_256("local reads/s, 256 clients", Better.HIGHER);
 
     private final String title;
-    private final Goal goal;
-    private final double bound;
+    private final Better better;
 
-    /// What a row should reach.
-    private enum Goal {
-        /// Less than the original, by this factor.
-        LESS,
-        /// More than the original, by this factor.
-        MORE,
-        /// At most this, whatever the original needs.
-        AT_MOST
+    private enum Better {
+        LOWER,
+        HIGHER
     }
 
-    Row(String title, Goal goal, double bound) {
+    Row(String title, Better better) {
         this.title = title;
-        this.goal = goal;
-        this.bound = bound;
+        this.better = better;
     }
 
     String title() {
         return title;
-    }
-
-    /// The goal as the table shows it.
-    String goal() {
-        return String.format(Locale.ROOT, goal == Goal.AT_MOST ? "≤ %.0f" : "%.2f", bound);
-    }
-
-    /// Whether the goal is not reached. Without a comparison the ratio is NaN, and misses nothing.
-    boolean isMissed(double ours, double ratio) {
-        return goal == Goal.AT_MOST ? ours > bound : ratio < bound;
     }
 
     /// The name on the command line, for instance `writes-16`.
@@ -70,11 +53,11 @@ enum Row {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /// How many times better ours is than theirs; below 1 it is worse.
+    /// Above 1 if Muster is ahead, below 1 if etcd is.
     double ratio(double ours, double theirs) {
-        return switch (goal) {
-            case LESS, AT_MOST -> theirs / ours;
-            case MORE -> ours / theirs;
+        return switch (better) {
+            case LOWER -> theirs / ours;
+            case HIGHER -> ours / theirs;
         };
     }
 

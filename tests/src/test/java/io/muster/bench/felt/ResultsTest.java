@@ -12,29 +12,29 @@ class ResultsTest {
         List.of(1.0, 9.0, 2.0).forEach(seconds -> results.add(Row.RESTART, "muster", seconds));
         List.of(1.0, 3.0).forEach(seconds -> results.add(Row.RESTART, "etcd", seconds));
 
-        assertEquals("2.00 2.00 1.00 0.80", end(results, Row.RESTART));
+        assertEquals("2.00 2.00 1.00", end(results, Row.RESTART));
     }
 
     @Test
-    void aMissedGoalIsMarked() {
+    void rowShowsBothFiguresAndTheirRatio() {
         Results results = new Results(List.of("muster", "etcd"));
         results.add(Row.WRITES_1, "muster", 1500);
         results.add(Row.WRITES_1, "etcd", 1000);
         results.add(Row.MEMORY, "muster", 91);
         results.add(Row.MEMORY, "etcd", 30);
 
-        assertEquals("1,500 1,000 1.50 2.00 missed", end(results, Row.WRITES_1));
-        assertEquals("91.0 30.0 0.33 ≤ 90 missed", end(results, Row.MEMORY));
+        assertEquals("1,500 1,000 1.50", end(results, Row.WRITES_1));
+        assertEquals("91.0 30.0 0.33", end(results, Row.MEMORY));
     }
 
     @Test
-    void withoutEtcdThereIsNoRatioAndOnlyAnAbsoluteGoalCanBeMissed() {
+    void ratioIsOmittedWithoutEtcd() {
         Results results = new Results(List.of("muster"));
         results.add(Row.WRITES_1, "muster", 1500);
         results.add(Row.MEMORY, "muster", 91);
 
-        assertEquals("1,500 - 2.00", end(results, Row.WRITES_1));
-        assertEquals("91.0 - ≤ 90 missed", end(results, Row.MEMORY));
+        assertEquals("1,500 -", end(results, Row.WRITES_1));
+        assertEquals("91.0 -", end(results, Row.MEMORY));
     }
 
     private static String end(Results results, Row row) {

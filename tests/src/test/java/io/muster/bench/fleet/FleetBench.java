@@ -36,7 +36,6 @@ public final class FleetBench {
     private static final int FEW = 10;
     private static final int ROUNDS = 9;
     private static final int WRITERS = 8;
-    private static final double NO_GOAL = Double.POSITIVE_INFINITY;
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     // the daemon of this machine must never get one of them
@@ -83,46 +82,36 @@ public final class FleetBench {
         OperatingSystemMXBean system = ManagementFactory.getOperatingSystemMXBean();
         out.printf(
                 Locale.ROOT,
-                "%d units, %d processors, load before the start %.1f%n%-66s%10s%10s%n",
+                "%d units, %d processors, initial load average %.1f%n%-66s%10s%n",
                 units,
                 system.getAvailableProcessors(),
                 system.getSystemLoadAverage(),
                 "",
-                "muster",
-                "goal");
+                "muster");
         try (StaticCluster keyspace = StaticCluster.start(program(), data, 1);
                 Machines machines = new Machines(URI.create(keyspace.clientUrl(0)), data.resolve("units"))) {
             var registry = new Registry(machines.client(), Machines.ROOT);
             var known = new io.muster.fleet.store.Machines(machines.client(), Machines.ROOT);
             join(machines, known, FEW);
             launch(machines, registry);
-            double few = idle(machines);
-            row("requests a second of %d machines at rest".formatted(FEW), few, NO_GOAL);
+            row("keyspace requests/s, %d idle machines".formatted(FEW), idle(machines));
             if (size > FEW) {
                 join(machines, known, size);
                 // the units are the same, so all that comes on top is what the machines need for themselves
-                row("requests a second of %d machines at rest".formatted(size), idle(machines), 2 * few);
+                row("keyspace requests/s, %d idle machines".formatted(size), idle(machines));
             }
-            row("a new unit until it runs, ms", millis(startTimes(machines, registry)), 2_000);
+            row("start latency of a new unit, ms", millis(startTimes(machines, registry)));
             row(
-                    "a full pass of the engine, ms",
-                    millis(passes(known, new KnownUnits(machines.client(), Machines.ROOT, registry.files(), true))),
-                    100);
-            row("an idle fleetd, resident MB", megabytes(keyspace.clientUrl(0), data), 80);
+                    "full engine reconciliation, ms",
+                    millis(passes(known, new KnownUnits(machines.client(), Machines.ROOT, registry.files(), true))));
+            row("RSS of an idle fleetd, MB", megabytes(keyspace.clientUrl(0), data));
         } finally {
             Directories.delete(data);
         }
     }
 
-    private void row(String title, double figure, double goal) {
-        String line = String.format(
-                Locale.ROOT,
-                "%-66s%10s%10s%s",
-                title,
-                shown(figure),
-                goal == NO_GOAL ? "" : "≤ " + shown(goal),
-                figure > goal ? "  missed" : "");
-        out.println(line.stripTrailing());
+    private void row(String title, double figure) {
+        out.printf(Locale.ROOT, "%-66s%10s%n", title, shown(figure));
     }
 
     private static String shown(double figure) {
@@ -147,10 +136,7 @@ public final class FleetBench {
         long begun = System.nanoTime();
         machines.growTo(count);
         Eventually.await(count + " machines to join", LIMIT, () -> known.list().size() == count);
-        row(
-                "%d machines that come at once, until all are known, s".formatted(count - before),
-                secondsSince(begun),
-                NO_GOAL);
+        row("concurrent registration of %d machines, s".formatted(count - before), secondsSince(begun));
     }
 
     private void launch(Machines machines, Registry registry) {
@@ -160,7 +146,7 @@ public final class FleetBench {
         }
         Eventually.await("all units to run", LIMIT, () -> IntStream.range(0, units)
                 .allMatch(number -> machines.isRunning(unit(number))));
-        row("%d units that are made at once, until all run, s".formatted(units), secondsSince(begun), NO_GOAL);
+        row("concurrent start of %d units, s".formatted(units), secondsSince(begun));
     }
 
     /// Again and again, as a person does whose fleetctl is told that the keyspace is too busy.
