@@ -71,7 +71,7 @@ class RecipesTest {
     @Test
     void whatIsNoLockIsNamed() {
         member.keys.set("/locks/a/x", "1");
-        assertTrue(etcdctl("lock", "a", "true").err().contains("/locks/a/x never expires"));
+        assertTrue(etcdctl("lock", "a", "true").err().contains("/locks/a/x has no TTL"));
         for (String ttl : List.of("0", "2", "99999999999")) {
             assertTrue(etcdctl("lock", "--ttl", ttl, "b", "true").err().contains("use 3 to 86400 seconds"));
         }
