@@ -3,6 +3,7 @@ package io.muster.cloudconfig;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cloudconfig.report.Finding;
+import io.muster.testing.Golden;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,6 +49,6 @@ class FindingsTest {
         String findings = data.report().lines("user-data").stream()
                 .map(line -> line + "\n")
                 .collect(Collectors.joining());
-        Golden.assertMatches(folder.resolve("findings.txt"), findings);
+        Golden.check(folder.resolve("findings.txt"), findings);
     }
 }

@@ -9,6 +9,7 @@ import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
+import io.muster.testing.Golden;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,16 @@ public final class Eventually {
         }
     }
 
+    /// Awaitility, set up to poll in the calling thread for up to a minute. Exceptions end the wait.
+    public static ConditionFactory polling(String what, Duration interval) {
+        return Awaitility.await(what)
+                .pollInSameThread()
+                .dontCatchUncaughtExceptions()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(interval)
+                .atMost(DEFAULT_LIMIT);
+    }
+
     /// The first result of `question` that satisfies `wanted`, polled until `limit`. Any exception except
     /// [Hopeless] counts as "not yet".
     ///
@@ -32,11 +43,7 @@ public final class Eventually {
         AtomicReference<T> result = new AtomicReference<>();
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         try {
-            Awaitility.await()
-                    .pollInSameThread()
-                    .dontCatchUncaughtExceptions()
-                    .pollDelay(Duration.ZERO)
-                    .pollInterval(INTERVAL)
+            polling(what, INTERVAL)
                     // Awaitility rejects a limit of zero, and a caller may pass what remains of a deadline.
                     .atMost(limit.compareTo(INTERVAL) < 0 ? INTERVAL : limit)
                     .until(() -> {

@@ -28,6 +28,11 @@ public final class Prerequisites {
         }
     }
 
+    /// Skips the current test unless it runs as root.
+    public static void root() {
+        require("root".equals(System.getProperty("user.name")), "only root can change the owner of a file");
+    }
+
     /// A program on the PATH. Skips the current test if there is none.
     public static Path program(String name, String debianPackage) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))

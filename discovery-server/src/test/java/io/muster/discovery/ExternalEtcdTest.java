@@ -10,10 +10,10 @@ import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -40,8 +40,8 @@ class ExternalEtcdTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        etcdUrl = "http://127.0.0.1:" + freePort();
-        String peer = "http://127.0.0.1:" + freePort();
+        etcdUrl = "http://127.0.0.1:" + Ports.free();
+        String peer = "http://127.0.0.1:" + Ports.free();
         etcd = KeyspaceServer.start(ServerConfig.parse(
                 List.of(
                         "--data-dir=" + directory,
@@ -52,7 +52,7 @@ class ExternalEtcdTest {
                         "--initial-cluster=default=" + peer),
                 Map.of()));
         // Nothing listens at the first address.
-        service = LocalService.start("--etcd", "http://127.0.0.1:" + freePort() + "," + etcdUrl);
+        service = LocalService.start("--etcd", "http://127.0.0.1:" + Ports.free() + "," + etcdUrl);
     }
 
     @AfterAll
@@ -119,7 +119,7 @@ class ExternalEtcdTest {
 
     @Test
     void silenceOfTheEtcdIsToldApartFromARefusal() throws Exception {
-        try (LocalService front = LocalService.start("--etcd", "http://127.0.0.1:" + freePort())) {
+        try (LocalService front = LocalService.start("--etcd", "http://127.0.0.1:" + Ports.free())) {
             assertEquals("Unable to generate token\n", front.get("/new").body());
             assertEquals("health failed to setupToken\n", front.get("/health").body());
             HttpResponse<String> answer = front.get("/" + "0".repeat(32));
@@ -187,11 +187,5 @@ class ExternalEtcdTest {
 
     private static String path(String url) {
         return url.substring(url.lastIndexOf('/'));
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

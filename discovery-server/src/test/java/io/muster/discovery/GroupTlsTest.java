@@ -8,13 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.fixture.CapturedErrors;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,7 +31,7 @@ class GroupTlsTest {
         TestAuthority authority = new TestAuthority("peers");
         Path authorities = directory.resolve("ca.crt");
         authority.write(authorities);
-        List<Integer> ports = List.of(freePort(), freePort());
+        List<Integer> ports = List.of(Ports.free(), Ports.free());
         String cluster = "d0=https://127.0.0.1:" + ports.get(0) + ",d1=https://127.0.0.1:" + ports.get(1);
         List<LocalService> services = new ArrayList<>();
         try (CapturedErrors errors = new CapturedErrors()) {
@@ -49,11 +48,7 @@ class GroupTlsTest {
                         "--peer-trusted-ca-file=" + authorities,
                         "--peer-client-cert-auth"));
             }
-            HttpResponse<String> health = services.getFirst().get("/health");
-            for (int tries = 0; health.statusCode() != 200 && tries < 5; tries++) {
-                health = services.getFirst().get("/health");
-            }
-            assertEquals(200, health.statusCode(), health.body());
+            Eventually.await("a leader", () -> services.getFirst().get("/health").statusCode() == 200);
             String token = services.getFirst().newToken(3).replaceAll(".*/", "/");
             assertEquals(200, services.getLast().get(token).statusCode());
 
@@ -77,18 +72,12 @@ class GroupTlsTest {
         try (CapturedErrors errors = new CapturedErrors();
                 LocalService _ = LocalService.start(
                         "--initial-cluster=d0=http://192.0.2.1:2390",
-                        "--listen-peer-urls=http://127.0.0.1:" + freePort(),
+                        "--listen-peer-urls=http://127.0.0.1:" + Ports.free(),
                         "--name=d0",
                         "--data-dir=" + directory.resolve("d0"))) {
             assertTrue(errors.text().contains("is not encrypted"), errors::text);
             assertTrue(errors.text().contains("http://192.0.2.1:2390"), errors::text);
             assertTrue(errors.text().contains("--peer-cert-file"), errors::text);
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -3,8 +3,8 @@ package io.muster.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ class GroupedServersTest {
     static void start(@TempDir Path directory) throws Exception {
         List<String> peers = new ArrayList<>();
         for (int i = 0; i < SERVERS; i++) {
-            peers.add("http://127.0.0.1:" + freePort());
+            peers.add("http://127.0.0.1:" + Ports.free());
         }
         String cluster = IntStream.range(0, SERVERS)
                 .mapToObj(i -> "d" + i + "=" + peers.get(i))
@@ -41,12 +41,9 @@ class GroupedServersTest {
                     "--data-dir",
                     directory.resolve("d" + i).toString()));
         }
-        // The answer comes with the first leader, after a few seconds at most.
-        HttpResponse<String> first = SERVICES.getFirst().get("/health");
-        for (int tries = 0; first.statusCode() != 200 && tries < 5; tries++) {
-            first = SERVICES.getFirst().get("/health");
+        for (LocalService service : SERVICES) {
+            Eventually.await("a leader", () -> service.get("/health").statusCode() == 200);
         }
-        assertEquals(200, first.statusCode(), first.body());
     }
 
     @AfterAll
@@ -123,11 +120,5 @@ class GroupedServersTest {
 
     private static String path(String url) {
         return url.substring(url.lastIndexOf('/'));
-    }
-
-    private static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

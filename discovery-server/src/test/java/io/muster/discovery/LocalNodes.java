@@ -9,8 +9,7 @@ import io.muster.keyspace.server.ProxyServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,8 +44,8 @@ final class LocalNodes {
         }
     }
 
-    Place place(String name) throws Exception {
-        return new Place(name, directory.resolve(name), freePort(), freePort());
+    Place place(String name) {
+        return new Place(name, directory.resolve(name), Ports.free(), Ports.free());
     }
 
     CompletableFuture<RunningServer> run(Place place, String token, String... more) {
@@ -108,12 +107,6 @@ final class LocalNodes {
         StartFailure failure = assertInstanceOf(StartFailure.class, ended.getCause());
         assertEquals(1, failure.exitCode());
         return String.valueOf(failure.getMessage());
-    }
-
-    static int freePort() throws Exception {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     /// Stops all nodes.

@@ -1,7 +1,6 @@
 package io.muster.discovery;
 
 import static io.muster.discovery.LocalNodes.founded;
-import static io.muster.discovery.LocalNodes.freePort;
 import static io.muster.discovery.LocalNodes.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.discovery.LocalNodes.Place;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -99,8 +100,8 @@ class NodeSituationsTest {
         CompletableFuture<RunningServer> first = nodes.run(n0, token);
         awaitRegistration(token, n0);
 
-        Place twin = new Place("n0", directory.resolve("twin"), freePort(), n0.peer());
-        String words = refusal(nodes.run(twin, token, "--listen-peer-urls=http://127.0.0.1:" + freePort()));
+        Place twin = new Place("n0", directory.resolve("twin"), Ports.free(), n0.peer());
+        String words = refusal(nodes.run(twin, token, "--listen-peer-urls=http://127.0.0.1:" + Ports.free()));
 
         assertTrue(words.contains("has previously registered"), words);
         assertFalse(first.isDone());
@@ -113,7 +114,7 @@ class NodeSituationsTest {
         String token = service.newToken(2);
         CompletableFuture<RunningServer> one = nodes.run(nodes.place("same"), token);
         CompletableFuture<RunningServer> two =
-                nodes.run(new Place("same", directory.resolve("two"), freePort(), freePort()), token);
+                nodes.run(new Place("same", directory.resolve("two"), Ports.free(), Ports.free()), token);
 
         for (CompletableFuture<RunningServer> each : List.of(one, two)) {
             String words = refusal(each);
@@ -192,11 +193,8 @@ class NodeSituationsTest {
         }
     }
 
-    // Waits for the event of the registration.
-    private void awaitRegistration(String token, Place place) throws Exception {
-        while (!registered(token).contains(place.registration())) {
-            service.get(path(token) + "?wait=true&recursive=true&waitIndex=1");
-        }
+    private void awaitRegistration(String token, Place place) {
+        Eventually.await(place.registration(), () -> registered(token).contains(place.registration()));
     }
 
     private String registered(String token) throws Exception {

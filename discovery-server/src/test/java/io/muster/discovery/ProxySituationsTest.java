@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.discovery.LocalNodes.Place;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
+import io.muster.testing.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -81,9 +82,7 @@ class ProxySituationsTest {
     void machineThatIsToStandInFrontWaitsForAllFounders() throws Exception {
         String token = service.newToken(2);
         var _ = nodes.run(nodes.place("n0"), token);
-        while (registrations(token) < 1) {
-            service.get(path(token) + "?wait=true&recursive=true&waitIndex=1");
-        }
+        Eventually.await("a registration", () -> registrations(token) >= 1);
         Place front = nodes.place("front");
         CompletableFuture<RunningServer> proxy = nodes.run(front, token, "--proxy=on", way.flag());
         List<String> asked = way.awaitSeen(3);
@@ -105,18 +104,17 @@ class ProxySituationsTest {
         return service.get(path(token)).body().split("=http://", -1).length - 1;
     }
 
-    private int write(Place place) throws Exception {
+    private int write(Place place) {
         HttpRequest request = HttpRequest.newBuilder(URI.create(place.clientUrl() + "/v2/keys/a?quorum=true"))
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .PUT(BodyPublishers.ofString("value=1"))
                 .build();
         // A proxy reports at once that it knows no member yet. A member without a leader does so after a while.
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        int status = 0;
-        while ((status == 0 || status >= 500) && System.nanoTime() < end) {
-            status = http.send(request, BodyHandlers.discarding()).statusCode();
-        }
-        return status;
+        return Eventually.await(
+                "a response to the write",
+                PATIENCE,
+                () -> http.send(request, BodyHandlers.discarding()).statusCode(),
+                status -> status < 500);
     }
 
     private static String size(String token) {

@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -93,12 +94,15 @@ class RecipesTest {
     void aLeaderShowsItsValue() throws Exception {
         CompletableFuture<CommandLine> leads = inBackground(
                 "elect", "front", "10.0.0.1:80", "sh", "-c", "until [ -e " + directory + "/go ]; do sleep 0.05; done");
-        CommandLine shown = etcdctl("elect", "front");
-        while (shown.exitCode() != 0) {
-            assertEquals("Error:  nobody leads front: add a value to stand for it\n", shown.err());
-            shown = etcdctl("elect", "front");
-        }
-        assertEquals("10.0.0.1:80\n", shown.out());
+        Eventually.await("a leader", () -> {
+            CommandLine shown = etcdctl("elect", "front");
+            if (shown.exitCode() != 0) {
+                assertEquals("Error:  nobody leads front: add a value to stand for it\n", shown.err());
+                return false;
+            }
+            assertEquals("10.0.0.1:80\n", shown.out());
+            return true;
+        });
         Files.createFile(directory.resolve("go"));
         assertEquals(0, leads.get().exitCode());
     }
@@ -136,9 +140,9 @@ class RecipesTest {
     }
 
     private void awaitPlaces(int count) {
-        while (etcdctl("ls", "/locks/job").out().lines().count() < count) {
-            Thread.onSpinWait();
-        }
+        Eventually.await(
+                count + " lock entries",
+                () -> etcdctl("ls", "/locks/job").out().lines().count() >= count);
     }
 
     private CommandLine etcdctl(String... args) {

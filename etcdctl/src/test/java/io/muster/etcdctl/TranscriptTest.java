@@ -1,6 +1,6 @@
 package io.muster.etcdctl;
 
-import io.muster.keyspace.fixture.Golden;
+import io.muster.testing.Golden;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -18,6 +18,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.wire.EventJson;
 import io.muster.keyspace.wire.Reply;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -32,10 +33,12 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three machines of one cluster in this process, each with a systemd of its own.
+@Tag("integration")
 class ClusterTest {
     private static final Key ROOT = Key.of("/_coreos.com/fleet");
     private static final Duration TTL = Duration.ofSeconds(4);
@@ -59,7 +62,7 @@ class ClusterTest {
             members.put(id, launch(id, directory.resolve(id), TTL));
         }
         var machines = new Machines(client, ROOT);
-        Eventually.holds("all machines are there", () -> machines.list().size() == members.size());
+        Eventually.await("all machines are there", () -> machines.list().size() == members.size());
     }
 
     @AfterEach
@@ -99,14 +102,14 @@ class ClusterTest {
     }
 
     private void awaitLaunched(String unit) {
-        Eventually.holds(
+        Eventually.await(
                 unit + " is launched",
                 () -> registry.unit(unit).orElseThrow().current() == TargetState.LAUNCHED
                         && member(machineOf(unit)).systemd.isRunning(unit));
     }
 
     private void awaitLaunchedElsewhere(String unit, String first) {
-        Eventually.holds(unit + " leaves " + first, () -> !machineOf(unit).equals(first));
+        Eventually.await(unit + " leaves " + first, () -> !machineOf(unit).equals(first));
         awaitLaunched(unit);
     }
 
@@ -134,7 +137,7 @@ class ClusterTest {
             awaitLaunched(unit);
             assertNotEquals("m1", machineOf(unit));
         }
-        Eventually.holds(
+        Eventually.await(
                 "the global unit runs there", () -> member("m1").systemd.isRunning("g.service"));
         assertEquals("", machineOf("bound.service"));
         machines.open("m1");
@@ -150,10 +153,10 @@ class ClusterTest {
         }
         members.keySet().forEach(machines::open);
         // the engine is about to place all of them
-        Eventually.holds("m1 has a unit", () -> !unitsOn("m1").isEmpty());
+        Eventually.await("m1 has a unit", () -> !unitsOn("m1").isEmpty());
         machines.close("m1");
         Set<String> seen = unitsOn("m1");
-        Eventually.holds(
+        Eventually.await(
                 "all have a machine, and m1 no others",
                 () -> registry.units().stream().allMatch(unit -> unit.machine().isPresent())
                         && seen.containsAll(unitsOn("m1")));
@@ -195,22 +198,22 @@ class ClusterTest {
         registry.put("g.service", GLOBAL, TargetState.LAUNCHED);
         awaitLaunched("a.service");
         awaitLaunched("b.service");
-        Eventually.holds("the global unit is everywhere", () -> members.values().stream()
+        Eventually.await("the global unit is everywhere", () -> members.values().stream()
                 .allMatch(member -> member.systemd.isRunning("g.service")));
         Map<String, List<String>> before = calls();
         etcd.kill();
         var api = members.values().stream().map(member -> member.node).toList();
         Deadline lost = Deadline.in(TTL);
-        Eventually.holds("all notice", () -> api.stream().noneMatch(FleetNode::isConnected));
-        Eventually.holds("no machine's key is alive", lost::isPast);
+        Eventually.await("all notice", () -> api.stream().noneMatch(FleetNode::isConnected));
+        Eventually.await("no machine's key is alive", lost::isPast);
         etcd.restart();
-        Eventually.holds("all are back", () -> api.stream().allMatch(FleetNode::isConnected));
+        Eventually.await("all are back", () -> api.stream().allMatch(FleetNode::isConnected));
         // a new unit shows that engine and agents are at work again
         registry.put("c.service", SLEEP, TargetState.LAUNCHED);
         awaitLaunched("c.service");
         awaitLaunched("a.service");
         registry.destroy("c.service");
-        Eventually.holds(
+        Eventually.await(
                 "the new unit is gone",
                 () -> registry.statuses().stream().map(UnitStatus::name).noneMatch("c.service"::equals));
         assertEquals(before, calls());
@@ -243,7 +246,7 @@ class ClusterTest {
         registry.put("a.service", SLEEP, TargetState.LAUNCHED);
         registry.put("b.service", SLEEP, TargetState.LAUNCHED);
         awaitLaunched("b.service");
-        Eventually.holds(
+        Eventually.await(
                 "the masked unit is loaded",
                 () -> registry.statuses("a.service").size() == 1);
         assertEquals(
@@ -259,10 +262,10 @@ class ClusterTest {
         registry.put("a.service", UnitFile.parse(SLEEP.text() + "[X-Fleet]\nMachineID=m4\n"), TargetState.LAUNCHED);
         registry.put("g.service", GLOBAL, TargetState.LAUNCHED);
         awaitLaunched("a.service");
-        Eventually.holds("the global unit runs", () -> fenced.systemd.isRunning("g.service"));
+        Eventually.await("the global unit runs", () -> fenced.systemd.isRunning("g.service"));
         Instant cut = Instant.now();
         fenced.client.close();
-        Eventually.holds("the unit stops", () -> !fenced.systemd.isRunning("a.service"));
+        Eventually.await("the unit stops", () -> !fenced.systemd.isRunning("a.service"));
         assertTrue(Duration.between(cut, Instant.now()).compareTo(FENCED) < 0);
         assertTrue(fenced.systemd.isRunning("g.service"), "it is everywhere, and nobody takes it over");
     }
@@ -270,7 +273,7 @@ class ClusterTest {
     @Test
     void aChangedGlobalUnitIsReplacedOnOneMachineAfterTheOther() throws Exception {
         registry.put("g.service", GLOBAL, TargetState.LAUNCHED);
-        Eventually.holds("it is everywhere", () -> registry.statuses().size() == members.size());
+        Eventually.await("it is everywhere", () -> registry.statuses().size() == members.size());
         UnitFile changed = UnitFile.parse("[Service]\nExecStart=/bin/sleep 8\n[X-Fleet]\nGlobal=true\n");
         registry.put("g.service", changed, TargetState.LAUNCHED);
         assertEquals(List.of("m1", "m2", "m3"), machinesInOrder("g.service", changed));
@@ -310,7 +313,7 @@ class ClusterTest {
         registry.put("a.service", SLEEP, TargetState.LAUNCHED);
         awaitLaunched("a.service");
         registry.setDesired("a.service", TargetState.LOADED);
-        Eventually.holds(
+        Eventually.await(
                 "it is stopped", () -> registry.unit("a.service").orElseThrow().current() == TargetState.LOADED);
         assertEquals(
                 List.of("start a.service", "stop a.service"),
@@ -318,7 +321,7 @@ class ClusterTest {
         registry.put("a.service", UnitFile.parse("[Service]\nExecStart=/bin/sleep 8\n"), TargetState.LAUNCHED);
         awaitLaunched("a.service");
         registry.destroy("a.service");
-        Eventually.holds(
+        Eventually.await(
                 "it is gone",
                 () -> registry.statuses().isEmpty()
                         && members.values().stream().noneMatch(member -> member.systemd.isRunning("a.service")));

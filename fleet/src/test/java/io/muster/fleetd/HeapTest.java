@@ -7,9 +7,9 @@ import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
-import io.muster.fleetd.machine.Deadline;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
+import io.muster.testing.Eventually;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -17,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A daemon in its own JVM, whose heap is smaller than the units that were stored without any limit.
+@Tag("integration")
 class HeapTest {
     private static final Key ROOT = Key.of("/fleet");
     private static final int UNITS = 100;
@@ -57,7 +59,7 @@ class HeapTest {
                 String name = "u" + i + ".service";
                 UnitFile file =
                         UnitFile.parse("[X-Fleet]\nGlobal=" + (i % 2 == 0) + "\n[Service]\nUser=" + i + "\n" + filler);
-                Eventually.holds("it is stored", () -> {
+                Eventually.await("it is stored", () -> {
                     registry.put(name, file, TargetState.LAUNCHED);
                     return true;
                 });
@@ -77,11 +79,11 @@ class HeapTest {
                     .redirectOutput(directory.resolve("log").toFile())
                     .start();
             try {
-                Deadline limit = Deadline.in(Duration.ofMinutes(3));
-                while (!Files.exists(directory.resolve("units/u99.service.started"))) {
-                    assertTrue(daemon.isAlive() && !limit.isPast(), Files.readString(directory.resolve("log")));
-                    Thread.sleep(200);
-                }
+                Eventually.await(
+                        "the last unit or the daemon's exit",
+                        Duration.ofMinutes(3),
+                        () -> Files.exists(directory.resolve("units/u99.service.started")) || !daemon.isAlive());
+                assertTrue(daemon.isAlive(), Files.readString(directory.resolve("log")));
                 String units = "http://127.0.0.1:" + Files.readString(directory.resolve("port")) + "/fleet/v1/units";
                 assertEquals(
                         UNITS,

@@ -2,23 +2,21 @@ package io.muster.fleetd;
 
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Assumptions;
 
 /// An etcd with the v2 API on free ports of this host, whose process can be ended and started again.
 final class LocalEtcd implements AutoCloseable {
-    private static final Path PROGRAM = Path.of("/usr/bin/etcd");
-
+    private final Path program = Prerequisites.program("etcd", "etcd-server");
     final URI url;
     private final URI peer = address();
     private final List<String> security;
@@ -43,7 +41,6 @@ final class LocalEtcd implements AutoCloseable {
     }
 
     private LocalEtcd(Path directory, URI url, List<String> security) throws IOException {
-        Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "needs " + PROGRAM);
         this.directory = directory;
         this.url = url;
         this.security = security;
@@ -70,7 +67,7 @@ final class LocalEtcd implements AutoCloseable {
 
     private Process launch() throws IOException {
         List<String> line = new ArrayList<>(List.of(
-                PROGRAM.toString(),
+                program.toString(),
                 "--enable-v2=true",
                 "--data-dir=" + directory.resolve("etcd"),
                 "--listen-client-urls=" + url,
@@ -86,16 +83,12 @@ final class LocalEtcd implements AutoCloseable {
     }
 
     private void awaitAnswer() {
-        Eventually.holds(
+        Eventually.await(
                 "etcd answers",
                 () -> Probe.get(URI.create(url + "/health")).body().contains("true"));
     }
 
     private static URI address() {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return URI.create("http://127.0.0.1:" + socket.getLocalPort());
-        } catch (IOException e) {
-            throw new IllegalStateException("no free port", e);
-        }
+        return URI.create("http://127.0.0.1:" + Ports.free());
     }
 }

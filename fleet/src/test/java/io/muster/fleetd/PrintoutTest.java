@@ -17,6 +17,7 @@ import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.fleetd.store.Question;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.testing.Eventually;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -30,10 +31,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two machines, each of which tells about the units of both.
+@Tag("integration")
 class PrintoutTest {
     private static final Key ROOT = Key.of("/_coreos.com/fleet");
     private static final Duration TTL = Duration.ofMinutes(1);
@@ -81,7 +84,7 @@ class PrintoutTest {
     private void launch(String unit, String machine) {
         String file = "[Service]\nExecStart=/bin/sleep 9\n[X-Fleet]\nMachineID=" + machine + "\n";
         registry.put(unit, UnitFile.parse(file), TargetState.LAUNCHED);
-        Eventually.holds(
+        Eventually.await(
                 unit + " is launched", () -> registry.unit(unit).orElseThrow().current() == TargetState.LAUNCHED);
     }
 

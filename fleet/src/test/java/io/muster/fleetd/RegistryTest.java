@@ -28,11 +28,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class RegistryTest {
     private static final String MACHINE = "0a1b2c3d0a1b2c3d0a1b2c3d0a1b2c3d";
     private static final String OTHER = "1a1b2c3d0a1b2c3d0a1b2c3d0a1b2c3d";

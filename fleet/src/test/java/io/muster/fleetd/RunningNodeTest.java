@@ -12,15 +12,18 @@ import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.tls.SelfSigned;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.testing.Eventually;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class RunningNodeTest {
     private static final Key ROOT = Key.of("/_coreos.com/fleet");
     private static final UnitFile SLEEP = UnitFile.parse("[Service]\nExecStart=/bin/sleep 9\n");
@@ -39,7 +42,7 @@ class RunningNodeTest {
 
     private static void awaitMetadata(Machines machines, Map<String, String> metadata) {
         var expected = List.of(new Machine("m1", "10.0.0.1", metadata));
-        Eventually.holds("the machine has " + metadata, () -> machines.list().equals(expected));
+        Eventually.await("the machine has " + metadata, () -> machines.list().equals(expected));
     }
 
     @Test
@@ -89,10 +92,10 @@ class RunningNodeTest {
             awaitLaunched(registry, "b.service");
             given.put("metadata", "disk=hdd");
             node.reload();
-            Eventually.holds(
+            Eventually.await(
                     "the unit has no machine",
                     () -> registry.unit("a.service").orElseThrow().machine().isEmpty());
-            Eventually.holds("it has stopped", () -> !systemd.isRunning("a.service"));
+            Eventually.await("it has stopped", () -> !systemd.isRunning("a.service"));
             assertTrue(systemd.isRunning("b.service"));
             node.leave();
             node.api().close();
@@ -100,7 +103,7 @@ class RunningNodeTest {
     }
 
     private static void awaitLaunched(Registry registry, String unit) {
-        Eventually.holds(
+        Eventually.await(
                 unit + " is launched", () -> registry.unit(unit).orElseThrow().current() == TargetState.LAUNCHED);
     }
 
@@ -131,7 +134,7 @@ class RunningNodeTest {
                 "etcd_keyfile", String.valueOf(own.key())));
         try (LocalEtcd etcd = new LocalEtcd(directory, own)) {
             RunningNode node = launch(etcd, directory);
-            Eventually.holds("the keyspace answers", node::isConnected);
+            Eventually.await("the keyspace answers", node::isConnected);
             node.leave();
             node.api().close();
             assertTrue(etcd.url.toString().startsWith("https:"));

@@ -13,6 +13,7 @@ import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.machine.FleetNode;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two machines whose units stop slowly or fail. The tests share an etcd, each under its own prefix.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class SafetyTest {
     private static final String UNIT = "a.service";
     // too long for anything here to succeed through expiry
@@ -72,7 +75,7 @@ class SafetyTest {
         second = new MemorySystemd();
         firstNode = node("m1", first, client);
         node("m2", second, client);
-        Eventually.holds("both are announced", () -> machines.list().size() == 2);
+        Eventually.await("both are announced", () -> machines.list().size() == 2);
     }
 
     @AfterEach
@@ -110,11 +113,11 @@ class SafetyTest {
     }
 
     private static void awaitRunning(String unit, MemorySystemd systemd) {
-        Eventually.holds(unit + " runs", () -> systemd.isRunning(unit));
+        Eventually.await(unit + " runs", () -> systemd.isRunning(unit));
     }
 
     private void awaitStatus(String unit, Predicate<UnitStatus> wanted) {
-        Eventually.holds(
+        Eventually.await(
                 "a report of " + unit, () -> registry.statuses(unit).stream().anyMatch(wanted));
     }
 
@@ -135,7 +138,7 @@ class SafetyTest {
             case "unload" -> {
                 machines.close("m1");
                 registry.setDesired(UNIT, TargetState.INACTIVE);
-                Eventually.holds(
+                Eventually.await(
                         "it is unplaced",
                         () -> !registry.unit(UNIT).orElseThrow().isOn("m1"));
                 registry.setDesired(UNIT, TargetState.LAUNCHED);
@@ -164,7 +167,7 @@ class SafetyTest {
         launch(UNIT, "", first);
         launch("side.service", "MachineOf=" + UNIT, first);
         registry.move(UNIT, "m1", "m2");
-        Eventually.holds("the sidekick has moved", () -> registry.statuses("side.service").stream()
+        Eventually.await("the sidekick has moved", () -> registry.statuses("side.service").stream()
                 .allMatch(status -> status.machine().equals("m2")));
         launch("probe.service", "MachineID=m2", second);
         awaitStatus("probe.service", UnitStatus::isActive);
@@ -203,7 +206,7 @@ class SafetyTest {
         KeyspaceClient cutOff = etcd.client();
         cutOff.close();
         node("m1", first, cutOff);
-        Eventually.holds(
+        Eventually.await(
                 "it is killed", () -> first.calls().equals(List.of("start " + UNIT, "stop " + UNIT, "kill " + UNIT)));
     }
 
@@ -248,7 +251,7 @@ class SafetyTest {
     void metadataChangeWakesAgent() {
         launch(UNIT, "Global=true\nMachineMetadata=disk=ssd", first);
         // both changes within one wait, which is no longer than the interval of an idle agent
-        Eventually.holds("it stops and starts again", () -> {
+        Eventually.await("it stops and starts again", () -> {
             machines.setMetadata("m1", "disk", first.isRunning(UNIT) ? "hdd" : "ssd");
             return first.calls().size() >= 3;
         });

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpTest {
-    private static final int PORT = 25400;
     private static final String LONE = """
             #cloud-config
             coreos:
@@ -39,6 +39,7 @@ class UpTest {
     @TempDir
     private Path directory;
 
+    private final int port = Ports.free(4);
     private Path file = Path.of("");
     private Path root = Path.of("");
 
@@ -50,16 +51,16 @@ class UpTest {
 
     @Test
     void aMachineServesItsMemberAndHasItsKeysAfterAReboot() throws IOException, InterruptedException {
-        try (Node node = Node.start(up(PORT)).until("serving: ")) {
+        try (Node node = Node.start(up(port)).until("serving: ")) {
             assertTrue(node.said().contains("plan: hostname=core-01 "), node.said());
             assertTrue(node.said().contains("start etcd2.service  # coreos.units[0]: this process runs it"));
-            assertEquals(201, put(PORT, "/v2/keys/a", "value=1"));
+            assertEquals(201, put(port, "/v2/keys/a", "value=1"));
             assertEquals(0, node.stop(), node.said());
         }
 
-        try (Node again = Node.start(up(PORT)).until("serving: ")) {
+        try (Node again = Node.start(up(port)).until("serving: ")) {
             assertTrue(again.said().contains("unchanged  place drop-in"), again.said());
-            assertTrue(get(PORT + 2, "/v2/keys/a?quorum=true").contains("\"value\":\"1\""));
+            assertTrue(get(port + 2, "/v2/keys/a?quorum=true").contains("\"value\":\"1\""));
             assertEquals(0, again.stop(), again.said());
         }
         assertTrue(Files.isDirectory(root.resolve("var/lib/etcd2")));
@@ -68,7 +69,7 @@ class UpTest {
 
     @Test
     void aPortInUseIsOneLine() throws IOException {
-        try (ServerSocket taken = new ServerSocket(PORT + 10, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             Agent agent = Agent.run(up(taken.getLocalPort()));
 
             assertEquals(1, agent.exitCode());
@@ -81,7 +82,7 @@ class UpTest {
     void optionsThatTheServerRefusesAreToldBeforeAnythingIsWritten() throws IOException {
         Files.writeString(file, LONE.replace("core-01=", "core-02="));
 
-        Agent agent = Agent.run(up(PORT));
+        Agent agent = Agent.run(up(port));
 
         assertEquals(1, agent.exitCode());
         assertTrue(agent.errors().startsWith("node-agent: couldn't find local name \"core-01\""), agent.errors());
@@ -98,7 +99,7 @@ class UpTest {
                       Environment=ETCD_NAME=%H-b
                 """);
 
-        Agent agent = Agent.run(up(PORT));
+        Agent agent = Agent.run(up(port));
 
         assertEquals(1, agent.exitCode());
         assertTrue(agent.errors().contains("couldn't find local name \"core-01-b\""), agent.errors());
@@ -109,7 +110,7 @@ class UpTest {
     void aTokenThatIsNotFilledInIsOneLine() throws IOException {
         Files.writeString(file, "#cloud-config\ncoreos:\n  etcd2:\n    discovery: http://d.example/<token>\n");
 
-        Agent agent = Agent.run(up(PORT));
+        Agent agent = Agent.run(up(port));
 
         assertEquals(1, agent.exitCode());
         assertTrue(
@@ -121,12 +122,12 @@ class UpTest {
     /// As etcd does it.
     @Test
     void aMemberWithDataStaysInItsClusterWhateverTheTokenIs() throws IOException, InterruptedException {
-        try (Node node = Node.start(up(PORT)).until("serving: ")) {
+        try (Node node = Node.start(up(port)).until("serving: ")) {
             assertEquals(0, node.stop(), node.said());
         }
         Files.writeString(file, LONE.replace("etcd2:\n", "etcd2:\n    initial-cluster-token: another\n"));
 
-        try (Node again = Node.start(up(PORT)).until("serving: ")) {
+        try (Node again = Node.start(up(port)).until("serving: ")) {
             assertEquals(0, again.stop(), again.said());
         }
     }

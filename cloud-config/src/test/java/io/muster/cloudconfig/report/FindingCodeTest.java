@@ -2,7 +2,7 @@ package io.muster.cloudconfig.report;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.cloudconfig.Golden;
+import io.muster.testing.Golden;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
@@ -16,7 +16,7 @@ class FindingCodeTest {
         Path page = Path.of("../docs/user-data.md");
         String head = "| code | meaning |\n|---|---|\n";
         String text = Golden.text(page);
-        Golden.assertMatches(
+        Golden.check(
                 page,
                 Arrays.stream(FindingCode.values())
                         .map(code -> "| `%s` | %s |\n".formatted(code, code.meaning()))

@@ -17,10 +17,12 @@ import org.freedesktop.dbus.messages.MethodCall;
 import org.freedesktop.dbus.types.UInt32;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Calls over a real bus, with a service on it that answers as systemd does.
+@Tag("integration")
 class DBusSystemdTest {
     private LocalBus bus;
     private BusService service;

@@ -1,20 +1,18 @@
 package io.muster.fleetd.machine;
 
+import io.muster.testing.Prerequisites;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Assumptions;
 
 /// A message bus of its own below a directory, which can be ended and started again.
 final class LocalBus implements AutoCloseable {
-    private static final Path PROGRAM = Path.of("/usr/bin/dbus-daemon");
-
+    private final Path program = Prerequisites.program("dbus-daemon", "dbus-daemon");
     final String socket;
     private Process process;
 
     LocalBus(Path directory) throws IOException {
-        Assumptions.assumeTrue(Files.isExecutable(PROGRAM), "needs " + PROGRAM);
         this.socket = directory.resolve("bus").toString();
         this.process = launch();
     }
@@ -27,7 +25,7 @@ final class LocalBus implements AutoCloseable {
 
     private Process launch() throws IOException {
         Process started = new ProcessBuilder(
-                        PROGRAM.toString(), "--session", "--nofork", "--print-address", "--address=unix:path=" + socket)
+                        program.toString(), "--session", "--nofork", "--print-address", "--address=unix:path=" + socket)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         // printed when the socket is there

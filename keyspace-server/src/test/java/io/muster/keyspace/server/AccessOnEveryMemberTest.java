@@ -4,7 +4,7 @@ import static io.muster.keyspace.server.raft.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,11 +23,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What one member is told about access holds on all three, also for those whose password each of them has seen and
 /// remembers.
+@Tag("integration")
 class AccessOnEveryMemberTest {
     private static final String ROOT = "root:secret";
     private static final String KEY = "/v2/keys/a";
@@ -40,12 +42,12 @@ class AccessOnEveryMemberTest {
 
     @BeforeEach
     void startCluster() throws Exception {
-        List<Integer> peers = List.of(TestCluster.freePort(), TestCluster.freePort(), TestCluster.freePort());
+        List<Integer> peers = List.of(Ports.free(), Ports.free(), Ports.free());
         String cluster =
                 "m0=http://127.0.0.1:%d,m1=http://127.0.0.1:%d,m2=http://127.0.0.1:%d".formatted(peers.toArray());
         List<Callable<KeyspaceServer>> starts = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            String client = "http://127.0.0.1:" + TestCluster.freePort();
+            String client = "http://127.0.0.1:" + Ports.free();
             List<String> flags = List.of(
                     "--name=m" + i,
                     "--data-dir=" + dir.resolve("m" + i),

@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two clusters, and every way to point a member of one at the other's peers or data: none joins, and both go on as
 /// they
 /// were.
+@Tag("integration")
 class CrosswiseTest {
     private static final String EXISTING = "--initial-cluster-state=existing";
 

@@ -11,11 +11,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The first logger of a process fixes the level of its log, so `--debug` has no effect if a class with a logger is
 /// used while flags are read. Only a process of its own shows that.
+@Tag("integration")
 class DebugLogTest {
     private static final String SERVING = "serving clients on ";
 

@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole servers join, leave and move, as the runbooks of etcd 2.3 say.
+@Tag("integration")
 class JoiningTest {
     private static final String EXISTING = "--initial-cluster-state=existing";
 

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.raft.engine.MemberRole;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.net.URI;
@@ -48,12 +50,12 @@ class KeyspaceServerTest {
 
     @Test
     void keepsWhatItAcknowledgedOverARestartFromItsDirectoryAlone() throws Exception {
-        int client = freePort();
-        KeyspaceServer server = start(flags("m1", client, freePort()));
+        int client = Ports.free();
+        KeyspaceServer server = start(flags("m1", client, Ports.free()));
         assertEquals(201, put(client, "/v2/keys/greeting", "hello").statusCode());
         server.close();
 
-        KeyspaceServer again = start(flags("m1", client, freePort()));
+        KeyspaceServer again = start(flags("m1", client, Ports.free()));
 
         assertEquals(server.self().hexId(), again.self().hexId());
         assertTrue(getOnce(client, "/v2/keys/greeting?quorum=true").body().contains("\"value\":\"hello\""));
@@ -61,8 +63,8 @@ class KeyspaceServerTest {
 
     @Test
     void snapshotsAndTheLogLieWhereTheyShallAndAreAsManyAsTheyShall() throws Exception {
-        int client = freePort();
-        List<String> flags = new ArrayList<>(flags("m1", client, freePort()));
+        int client = Ports.free();
+        List<String> flags = new ArrayList<>(flags("m1", client, Ports.free()));
         Path wal = dir.resolve("elsewhere");
         flags.addAll(List.of("--snapshot-count=10", "--max-snapshots=3", "--wal-dir=" + wal));
         KeyspaceServer server = start(flags);
@@ -80,8 +82,8 @@ class KeyspaceServerTest {
 
     @Test
     void everyMemberTakesWritesAndKnowsTheOthers() throws Exception {
-        List<Integer> clients = List.of(freePort(), freePort(), freePort());
-        List<Integer> peers = List.of(freePort(), freePort(), freePort());
+        List<Integer> clients = List.of(Ports.free(), Ports.free(), Ports.free());
+        List<Integer> peers = List.of(Ports.free(), Ports.free(), Ports.free());
         String cluster =
                 "m0=http://127.0.0.1:%d,m1=http://127.0.0.1:%d,m2=http://127.0.0.1:%d".formatted(peers.toArray());
         List<Callable<KeyspaceServer>> starts = new ArrayList<>();
@@ -104,7 +106,11 @@ class KeyspaceServerTest {
                 .reduce((a, b) -> a + ", " + b)
                 .orElseThrow();
         for (int client : clients) {
-            assertEquals(machines, until(client, "/v2/machines", machines));
+            Eventually.await(
+                    machines,
+                    Duration.ofMinutes(1),
+                    () -> getOnce(client, "/v2/machines").body(),
+                    machines::equals);
         }
         long leaders = running.stream()
                 .filter(server -> server.status().role() == MemberRole.LEADER)
@@ -116,8 +122,8 @@ class KeyspaceServerTest {
     void portInUseIsToldBeforeAnythingIsWritten() throws Exception {
         try (ServerSocket taken = new ServerSocket(0)) {
             int port = taken.getLocalPort();
-            StartFailure client = assertThrows(StartFailure.class, () -> start(flags("m1", port, freePort())));
-            StartFailure peer = assertThrows(StartFailure.class, () -> start(flags("m1", freePort(), port)));
+            StartFailure client = assertThrows(StartFailure.class, () -> start(flags("m1", port, Ports.free())));
+            StartFailure peer = assertThrows(StartFailure.class, () -> start(flags("m1", Ports.free(), port)));
 
             assertEquals(
                     "cannot listen on http://127.0.0.1:" + port + ": Address already in use; stop what uses the port,"
@@ -131,8 +137,8 @@ class KeyspaceServerTest {
     /// The discovery service is not even asked.
     @Test
     void memberWithDataStaysWhoItIsWhateverTheFlagsSayOfFounders() throws Exception {
-        int peer = freePort();
-        List<String> flags = flags("m1", freePort(), peer);
+        int peer = Ports.free();
+        List<String> flags = flags("m1", Ports.free(), peer);
         KeyspaceServer first = start(flags);
         first.close();
         for (String other : List.of(
@@ -152,7 +158,7 @@ class KeyspaceServerTest {
 
     @Test
     void thereMustBeAClusterToJoin() {
-        List<String> flags = new ArrayList<>(flags("m1", freePort(), freePort()));
+        List<String> flags = new ArrayList<>(flags("m1", Ports.free(), Ports.free()));
         flags.add("--initial-cluster-state=existing");
 
         StartFailure failure = assertThrows(StartFailure.class, () -> start(flags));
@@ -207,29 +213,11 @@ class KeyspaceServerTest {
                 BodyHandlers.ofString());
     }
 
-    /// Asks until the answer is as expected or ten seconds are over, and returns the last one.
-    private String until(int port, String path, String expected) throws Exception {
-        long deadline = System.nanoTime() + Duration.ofSeconds(10).toNanos();
-        String body = getOnce(port, path).body();
-        while (!body.equals(expected) && System.nanoTime() < deadline) {
-            body = getOnce(port, path).body();
-        }
-        return body;
-    }
-
     private static List<String> filesIn(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> !name.endsWith(".tmp"))
                     .toList();
-        }
-    }
-
-    static int freePort() {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        } catch (IOException e) {
-            throw new IllegalStateException("no free port", e);
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.testing.Ports;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -33,13 +34,13 @@ class MetricsTest {
     Path dir;
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final int port = KeyspaceServerTest.freePort();
+    private final int port = Ports.free();
     private KeyspaceServer server;
 
     @BeforeEach
     void start() throws Exception {
         String client = URL + port;
-        String peer = URL + KeyspaceServerTest.freePort();
+        String peer = URL + Ports.free();
         server = KeyspaceServer.start(ServerConfig.parse(
                 List.of(
                         "--name=m1",

@@ -23,10 +23,12 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A proxy on real ports, before real members and before some that behave as badly as they can.
+@Tag("integration")
 class ProxyTest {
     private static final String CONFIG = "/v2/config/local/proxy";
 

@@ -3,8 +3,8 @@ package io.muster.keyspace.server;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.wire.MembersJson;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,7 +87,7 @@ final class Servers implements AutoCloseable {
     }
 
     Place place(String name) {
-        return new Place("http", name, root.resolve(name), TestCluster.freePort(), TestCluster.freePort());
+        return new Place("http", name, root.resolve(name), Ports.free(), Ports.free());
     }
 
     KeyspaceServer start(Place place, String... more) throws StartFailure, InterruptedException {

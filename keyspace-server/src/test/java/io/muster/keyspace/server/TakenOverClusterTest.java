@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.Servers.Place;
-import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -21,10 +21,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A cluster of the original etcd whose members start here, each on its old directory.
+@Tag("integration")
 class TakenOverClusterTest {
     // The members tell each other these ports in their old data.
     private static final int FIRST_PEER_PORT = 23801;
@@ -41,7 +43,7 @@ class TakenOverClusterTest {
         servers = new Servers(root);
         for (int i = 0; i < 3; i++) {
             String name = "m" + (i + 1);
-            places.add(new Place("http", name, root.resolve(name), TestCluster.freePort(), FIRST_PEER_PORT + i));
+            places.add(new Place("http", name, root.resolve(name), Ports.free(), FIRST_PEER_PORT + i));
         }
     }
 

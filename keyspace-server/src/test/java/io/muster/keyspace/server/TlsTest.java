@@ -31,10 +31,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members that speak TLS on both ports, and who is let in.
+@Tag("integration")
 class TlsTest {
     private static final TestAuthority OURS = new TestAuthority("ours");
     private static final TestAuthority THEIRS = new TestAuthority("theirs");

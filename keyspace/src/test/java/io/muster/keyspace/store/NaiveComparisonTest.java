@@ -12,9 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The store against the naive model, on entries and watches at random. `-Dseed=N` replays one run.
+@Tag("integration")
 class NaiveComparisonTest {
     private static final int RUNS = 400;
     private static final int ENTRIES = 80;

@@ -10,7 +10,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
-import io.muster.keyspace.fixture.Golden;
+import io.muster.testing.Golden;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

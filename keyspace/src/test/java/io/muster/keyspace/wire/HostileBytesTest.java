@@ -21,12 +21,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Every reader of bytes against spoilt ones: it reads them, or says that they are malformed, at once. What it reads
 /// can be used.
+@Tag("integration")
 class HostileBytesTest {
     private static final int ROUNDS = 4_000;
     private static final Duration LIMIT = Duration.ofSeconds(30);

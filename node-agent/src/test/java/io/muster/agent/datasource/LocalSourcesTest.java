@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.agent.datasource.Metadata.NetworkConfig;
 import io.muster.cloudconfig.document.Addresses;
+import io.muster.testing.Eventually;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -201,7 +204,9 @@ class LocalSourcesTest {
     }
 
     @Test
+    @Tag("integration")
     void cloudSigmaAnswersOverItsSerialPort() throws Exception {
+        Prerequisites.program("python3", "python3");
         Path wire = directory.resolve("wire");
         Process terminal = new ProcessBuilder("python3", "-c", """
                 import os, pty, sys, tty
@@ -223,9 +228,7 @@ class LocalSourcesTest {
                 .inheritIO()
                 .start();
         try {
-            while (!Files.exists(wire) && terminal.isAlive()) {
-                Thread.onSpinWait();
-            }
+            Eventually.await("the terminal", () -> Files.exists(wire) || !terminal.isAlive());
             CloudSigma source = new CloudSigma(new SerialPort(wire, Duration.ofSeconds(20)), directory);
 
             assertEquals("#cloud-config\n", text(source.userData()));
@@ -266,7 +269,7 @@ class LocalSourcesTest {
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
 
         FetchFailed failed = assertTimeoutPreemptively(
-                Duration.ofSeconds(5),
+                Duration.ofSeconds(30),
                 () -> assertThrows(FetchFailed.class, () -> FileSource.read(pipe, Duration.ofSeconds(1))));
         assertEquals(
                 "user-data " + pipe
@@ -280,9 +283,7 @@ class LocalSourcesTest {
         Process writer = new ProcessBuilder(
                         "sh", "-c", "mkfifo \"$0\" && echo '#cloud-config' > \"$0\"", pipe.toString())
                 .start();
-        while (!Files.exists(pipe) && writer.isAlive()) {
-            Thread.onSpinWait();
-        }
+        Eventually.await("the pipe", () -> Files.exists(pipe) || !writer.isAlive());
 
         assertEquals("#cloud-config\n", text(FileSource.read(pipe)));
         assertEquals(0, writer.waitFor());

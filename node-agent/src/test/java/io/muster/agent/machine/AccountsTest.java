@@ -3,10 +3,12 @@ package io.muster.agent.machine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,14 +20,10 @@ class AccountsTest {
 
     /// On Debian the group shadow reads hashes, so that programs without root rights can check passwords.
     @Test
-    void aFileOfTheSystemKeepsItsModeAndItsGroup() throws IOException, StepFailed {
+    void systemFileKeepsItsMode() throws IOException, StepFailed {
         Path shadow = Files.createDirectory(folder.resolve("etc")).resolve("shadow");
         Files.writeString(shadow, "root:*:19000:0:99999:7:::\n");
         Files.setAttribute(shadow, "unix:mode", 0640);
-        boolean isRoot = "root".equals(System.getProperty("user.name"));
-        if (isRoot) {
-            Files.setAttribute(shadow, "unix:gid", SHADOW);
-        }
 
         DryRunRoot dryRun = DryRunRoot.below(folder);
         new Accounts(dryRun).setPassword("core", "!");
@@ -37,9 +35,22 @@ class AccountsTest {
 
         assertTrue(Files.readString(shadow).contains("core:!:"));
         assertEquals(0640, Root.mode(shadow));
-        if (isRoot) {
-            assertEquals(SHADOW, Files.getAttribute(shadow, "unix:gid"));
-        }
+    }
+
+    @Test
+    @Tag("integration")
+    void systemFileKeepsItsGroup() throws IOException, StepFailed {
+        Prerequisites.root();
+        Path shadow = Files.createDirectory(folder.resolve("etc")).resolve("shadow");
+        Files.writeString(shadow, "root:*:19000:0:99999:7:::\n");
+        Files.setAttribute(shadow, "unix:mode", 0640);
+        Files.setAttribute(shadow, "unix:gid", SHADOW);
+
+        new Accounts(Root.at(folder)).setPassword("core", "!");
+
+        assertTrue(Files.readString(shadow).contains("core:!:"));
+        assertEquals(0640, Root.mode(shadow));
+        assertEquals(SHADOW, Files.getAttribute(shadow, "unix:gid"));
     }
 
     @Test

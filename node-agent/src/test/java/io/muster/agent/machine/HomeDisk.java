@@ -2,6 +2,7 @@ package io.muster.agent.machine;
 
 import io.muster.cloudconfig.document.Bytes;
 import io.muster.cloudconfig.plan.Step;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,6 +14,7 @@ record HomeDisk(Path disk) {
     static final int JOE = 4321;
 
     static HomeDisk in(Path disk) throws IOException {
+        Prerequisites.root();
         HomeDisk made = new HomeDisk(disk);
         made.write("etc/passwd", "root:x:0:0:root:/root:/bin/bash\njoe:x:4321:4321::/home/joe:/bin/bash\n");
         made.write("etc/group", "root:x:0:\njoe:x:4321:\n");

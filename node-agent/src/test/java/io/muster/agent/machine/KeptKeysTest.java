@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Existing keys stay valid.
-@EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "only root can give files away")
+@Tag("integration")
 class KeptKeysTest {
     private static final String KEYS = "home/joe/.ssh/authorized_keys";
     private static final String SETS = KEYS + ".d/";

@@ -15,12 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Special files and folders in the place of a regular file, and the reverse.
-@EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "only root can give files away")
+@Tag("integration")
 class ObstructionTest {
     private static final Step HOSTS =
             new Step.WriteFile("/etc/hosts", Bytes.of("127.0.0.1 a\n"), 0644, null, "manage_etc_hosts");

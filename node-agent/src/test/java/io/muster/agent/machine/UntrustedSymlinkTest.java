@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Links that a user has created in the path of a file that root writes.
-@EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "only root can give files away")
+@Tag("integration")
 class UntrustedSymlinkTest {
     @TempDir
     private Path scratch;

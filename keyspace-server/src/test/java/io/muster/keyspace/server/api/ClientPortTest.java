@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.api.WireClient.Answer;
 import io.muster.keyspace.server.bootstrap.MemberIds;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.wire.MembersJson;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +25,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /// What the recorded cases do not show: connections, large bodies, clients that behave badly, a member in trouble.
 class ClientPortTest {
@@ -118,8 +118,8 @@ class ClientPortTest {
 
     /// Routers forget a connection that is silent for minutes, and a watch waits for days.
     @Test
-    @EnabledOnOs(OS.LINUX)
     void silentConnectionsAreKeptAliveEveryHalfMinute() throws IOException {
+        Prerequisites.require(Files.exists(Path.of("/proc/net/tcp")), "needs /proc/net/tcp (Linux)");
         assertEquals(200, client.exchange("GET", "/version").status());
         String ends = "%04X [0-9A-F]+:%04X".formatted(server.uri("").getPort(), client.port());
         Pattern timer = Pattern.compile(":" + ends + " 01 \\S+ 02:([0-9A-F]{8})");

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.fixture.ManualClock;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

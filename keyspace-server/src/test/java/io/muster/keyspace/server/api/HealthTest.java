@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.server.raft.DiskReport;
 import java.io.IOException;
 import java.net.InetAddress;

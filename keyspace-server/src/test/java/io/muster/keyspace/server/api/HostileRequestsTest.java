@@ -13,11 +13,13 @@ import io.muster.keyspace.fixture.Mutator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /// Spoilt requests at the client port: whatever comes, the server answers or hangs up, at once, blames the client, has
 /// nothing to say in its log, and serves the next one.
+@Tag("integration")
 class HostileRequestsTest {
     private static final int ROUNDS = 1_500;
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded\r\n";

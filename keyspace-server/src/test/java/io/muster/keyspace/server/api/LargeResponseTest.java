@@ -2,6 +2,7 @@ package io.muster.keyspace.server.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.keyspace.fixture.ManualClock;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

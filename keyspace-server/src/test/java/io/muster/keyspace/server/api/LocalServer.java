@@ -10,6 +10,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.SnapshotContent;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.server.api.WireClient.Answer;
 import io.muster.keyspace.server.process.LeveledLogs;
 import java.io.IOException;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.server.api.WireClient.Answer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

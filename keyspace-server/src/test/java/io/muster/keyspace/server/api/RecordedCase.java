@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.server.api.WireClient.Answer;
 import java.io.IOException;
 import java.net.URLEncoder;

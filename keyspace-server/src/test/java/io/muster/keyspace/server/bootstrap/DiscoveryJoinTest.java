@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DiscoveryJoinTest {
@@ -120,6 +121,7 @@ class DiscoveryJoinTest {
     }
 
     @Test
+    @Tag("integration")
     void serviceThatWasNeverHeardOfIsGivenUp() throws Exception {
         service.on(size(), endlessSilence());
 
@@ -131,6 +133,7 @@ class DiscoveryJoinTest {
     }
 
     @Test
+    @Tag("integration")
     void serviceThatIsSlowAfterItWasDownIsAskedAgain() throws Exception {
         service.on(size(), text(503, ""), endlessSilence(), value("_config/size", "1", 5))
                 .on(listing(), listingOf(7), listingOf(20, self, N1, 9))

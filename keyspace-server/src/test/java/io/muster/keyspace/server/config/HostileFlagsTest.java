@@ -9,9 +9,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Spoilt flags and variables: understood, or refused in words.
+@Tag("integration")
 class HostileFlagsTest {
     private static final int ROUNDS = 20_000;
     private static final List<String> SOUND = List.of(

@@ -11,12 +11,14 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Ends a process again and again at moments of chance, with or without a loss of power and also by a force that fails,
 /// and looks whether the log remembers everything that it had said it would keep, and nothing that never was. What one
 /// process was told when it began counts as promised, too: it may have acted on it.
+@Tag("integration")
 class StorageCrashTest {
     private static final long RUNS = Long.getLong("crash.seeds", 1000);
     private static final int CRASHES = 8;

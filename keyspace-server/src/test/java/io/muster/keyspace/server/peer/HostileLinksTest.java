@@ -9,7 +9,7 @@ import io.muster.keyspace.fixture.CapturedErrors;
 import io.muster.keyspace.fixture.HostileClient;
 import io.muster.keyspace.fixture.Mutator;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class HostileLinksTest {
     private static final int ROUNDS = 1_000;
     private static final long CLUSTER = 0xC1;
-    private static final int PORT = TestCluster.freePort();
+    private static final int PORT = Ports.free();
     private static final URI URL = URI.create("http://127.0.0.1:" + PORT);
 
     @Test

@@ -11,6 +11,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.TestNames;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.v04.MachinePeerApi;
+import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -72,7 +73,7 @@ class PeerLinksTest {
     @Test
     void eachAddressOfAMemberIsTried() throws Exception {
         MemberInfo named = new MemberInfo(
-                0x77, "", List.of("http://" + TestNames.TWO_ADDRESSES + ":" + TestCluster.freePort()), List.of());
+                0x77, "", List.of("http://" + TestNames.TWO_ADDRESSES + ":" + Ports.free()), List.of());
         rolls.get(0).members.add(named);
         try (PeerLinks first = peers(0);
                 PeerLinks _ = peers(named, new FixedCluster(List.of(named)))) {
@@ -303,6 +304,6 @@ class PeerLinksTest {
 
     private static MemberInfo member(long id, String name) {
         List<String> clientUrls = name.isEmpty() ? List.of() : List.of("http://" + name + ":2379");
-        return new MemberInfo(id, name, List.of("http://127.0.0.1:" + TestCluster.freePort()), clientUrls);
+        return new MemberInfo(id, name, List.of("http://127.0.0.1:" + Ports.free()), clientUrls);
     }
 }

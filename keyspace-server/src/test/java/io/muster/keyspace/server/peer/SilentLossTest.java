@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -21,9 +22,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Links whose bytes get lost while nobody says that the connection is broken.
+@Tag("integration")
 class SilentLossTest {
     private static final long CLUSTER = 0xC1;
     private static final long ANN = 0xa;
@@ -186,6 +189,6 @@ class SilentLossTest {
     }
 
     private static InetSocketAddress address() {
-        return new InetSocketAddress(InetAddress.getLoopbackAddress(), TestCluster.freePort());
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
     }
 }

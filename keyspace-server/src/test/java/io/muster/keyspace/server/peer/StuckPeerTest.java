@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,6 +87,6 @@ class StuckPeerTest {
     }
 
     private static MemberInfo member(long id) {
-        return new MemberInfo(id, "", List.of("http://127.0.0.1:" + TestCluster.freePort()), List.of());
+        return new MemberInfo(id, "", List.of("http://127.0.0.1:" + Ports.free()), List.of());
     }
 }

@@ -16,9 +16,11 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read.Consistency;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class NoMemoryTest {
     @TempDir
     private Path root;

@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// one has lost another may have, and what was acknowledged must be there.
 ///
 /// `-Dpower.losses=N` for more of it, `-Dpower.seed=S` for other faults; how threads interleave stays chance.
+@Tag("integration")
 class PowerLossTest {
     private static final int LOSSES = Integer.getInteger("power.losses", 3);
     private static final long SEED = Long.getLong("power.seed", 1);

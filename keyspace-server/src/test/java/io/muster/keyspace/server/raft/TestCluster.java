@@ -28,10 +28,10 @@ import io.muster.keyspace.server.peer.SocketLinks;
 import io.muster.keyspace.server.raft.engine.EngineSizes;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.store.Store;
-import java.io.IOException;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -46,7 +46,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
@@ -54,9 +53,6 @@ import java.util.function.LongFunction;
 /// Real members in this process, on real sockets and real disks, that can be stopped, restarted and isolated.
 public final class TestCluster implements AutoCloseable {
     private static final long CLUSTER = 0xC1;
-    private static final int FIRST_PORT = 22379;
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(FIRST_PORT);
-    private static final int LAST_PORT = 22499;
 
     // Short of space is a member here that has none.
     private static final long MIN_FREE_BYTES = 1;
@@ -86,7 +82,7 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private MemberInfo newcomer(long id) {
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), freePort());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.free());
         addresses.put(id, address);
         return new MemberInfo(
                 id, "m" + id, List.of("http://127.0.0.1:" + address.getPort()), List.of("http://client-" + id));
@@ -288,15 +284,9 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /// The one place where tests poll.
+    /// Polls often, to catch short-lived states. An exception in the condition fails the test at once.
     public static void eventually(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                fail("waited in vain for " + what);
-            }
-            LockSupport.parkNanos(5_000_000);
-        }
+        Eventually.polling(what, Duration.ofMillis(5)).until(condition::getAsBoolean);
     }
 
     /// The last words of members that halted.
@@ -346,22 +336,5 @@ public final class TestCluster implements AutoCloseable {
 
     private boolean passes(long from, long to) {
         return !isolated.contains(from) && !isolated.contains(to);
-    }
-
-    /// A port of the range that these tests may use.
-    public static int freePort() {
-        int port = 0;
-        while (port == 0 || !isFree(port)) {
-            port = NEXT_PORT.getAndUpdate(last -> last == LAST_PORT ? FIRST_PORT : last + 1);
-        }
-        return port;
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            return probe.isBound();
-        } catch (IOException e) {
-            return false;
-        }
     }
 }

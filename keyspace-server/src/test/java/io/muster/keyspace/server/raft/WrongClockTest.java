@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What has a time to live goes when that is over, whatever clocks were set to.
+@Tag("integration")
 class WrongClockTest {
     private static final Duration HOUR = Duration.ofHours(1);
 

@@ -15,11 +15,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// Schedules that have shown a bug once. The program must pass each of them, and must not without the guard
 /// against that bug.
+@Tag("integration")
 class PlantedBugTest {
     // Chance decides otherwise whenever the program takes other steps.
     private static final int SEEDS = 2_000;

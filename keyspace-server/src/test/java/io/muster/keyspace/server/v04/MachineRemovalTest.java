@@ -8,10 +8,12 @@ import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import java.nio.file.Path;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A leader removes silent and supernumerary members, as that of etcd 0.4 did.
+@Tag("integration")
 class MachineRemovalTest {
     @TempDir
     private Path root;

@@ -14,10 +14,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Bits of the leader's newest snapshot flip on its disk, in the midst of a value, while the leader runs.
+@Tag("integration")
 class RottenSnapshotTest {
     private static final int SNAPSHOT_ENTRIES = 100;
     private static final String VALUE = "x".repeat(300_000);

@@ -1,4 +1,4 @@
-package io.muster.cloudconfig;
+package io.muster.testing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -37,12 +37,13 @@ public final class Golden {
         return new String(read(file), StandardCharsets.UTF_8);
     }
 
-    public static void assertMatches(Path expected, String actual) {
+    public static void check(Path expected, String actual) {
         try {
             if (Boolean.getBoolean("golden.update")) {
                 Files.writeString(expected, actual);
             }
-            assertEquals(Files.exists(expected) ? Files.readString(expected) : "", actual, expected::toString);
+            assertEquals(
+                    Files.readString(expected), actual, () -> expected + " differs; -Dgolden.update=true rewrites it");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
