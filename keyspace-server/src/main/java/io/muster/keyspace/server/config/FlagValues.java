@@ -147,9 +147,10 @@ final class FlagValues {
     // The meaning of other flags depends on this one, so it is read first.
     private static Dialect dialect(List<String> args, Map<String, String> environment) {
         String word = environment.getOrDefault(PREFIX + "COMPAT", "");
-        FlagScanner scanner = new FlagScanner(args);
-        while (scanner.next()) {
-            if (scanner.name().equals("compat")) {
+        // Without a table, any argument may be a value, so none is skipped.
+        for (int i = 0; i < args.size(); i++) {
+            FlagScanner scanner = new FlagScanner(args.subList(i, args.size()));
+            if (scanner.next() && scanner.name().equals("compat")) {
                 word = Objects.requireNonNullElse(scanner.value(false), word);
             }
         }

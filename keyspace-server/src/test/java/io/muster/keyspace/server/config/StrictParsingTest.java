@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.config;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,6 +27,7 @@ class StrictParsingTest {
         assertInstanceOf(Invocation.Print.class, Invocation.of(List.of("-h", compat), Map.of()));
         assertRefused("surplus", Map.of(), compat, "surplus");
         assertRefused("bogus", Map.of(), compat, "--bogus");
+        assertEquals(Dialect.of(dialect), new FlagValues(List.of("--name", "--compat", compat), Map.of()).dialect());
         for (Flag flag : EtcdFlags.of(Dialect.of(dialect)).byName().values()) {
             if (flag.kind() instanceof Flag.Kind.Switch) {
                 assertRefused("\"ture\"", Map.of(), compat, "--" + flag.name() + "=ture");
