@@ -156,33 +156,33 @@ final class DiscoveryFlags {
     static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("discovery-server");
         spec.usageMessage()
-                .description("Creates discovery tokens and records the members of new clusters.%n")
-                .optionListHeading("Flags, each also a variable such as DISC_ADDR or DISC_DATA_DIR:%n")
+                .description("Issues discovery tokens and registers the initial members of new etcd clusters.%n")
+                .optionListHeading("Flags (each has an environment variable, such as DISC_DATA_DIR):%n")
                 .width(USAGE_WIDTH)
                 .sortOptions(false);
         spec.addOption(
-                FlagReader.option("URL", "prefix of issued URLs (default http:// and the listen address)", "-h", HOST));
+                FlagReader.option("URL", "base of token URLs (default http:// and the listen address)", "-h", HOST));
         BackendFlags.addTo(spec);
         LifetimeFlags.addTo(spec);
         spec.addOption(FlagReader.option(
                 "N",
-                "memory for all tokens, registrations and reports; then new tokens fail (default a quarter of the"
-                        + " heap; 0 for no limit)",
+                "memory limit for tokens, registrations and reports, above which new tokens are rejected"
+                    + " (default a quarter of the heap; 0 for no limit)",
                 MAX_DATA_BYTES));
         spec.addOption(
-                FlagReader.option("N", "number of stored tokens; then new tokens fail (default no limit)", MAX_TOKENS));
+                FlagReader.option("N", "maximum number of stored tokens (default no limit)", MAX_TOKENS));
         spec.addOption(FlagReader.option(
                 "N",
-                "longest value that a node may register (default " + Capacity.DEFAULT.valueBytes()
+                "maximum size of a registration value (default " + Capacity.DEFAULT.valueBytes()
                         + "; 0 for no limit)",
                 MAX_VALUE_BYTES));
         spec.addOption(OptionSpec.builder(PERMISSIVE)
                 .description(
-                        "accept every request that discovery.etcd.io accepts: any size, unknown tokens, invalid values,"
-                                + " overwriting, removing; limit only connections")
+                        "accept everything that discovery.etcd.io accepts: any size, unknown tokens, invalid values,"
+                    + " overwrites and deletes; only connection limits apply")
                 .build());
         EdgeFlags.addTo(spec);
-        spec.addOption(OptionSpec.builder(HELP).description("print this text").build());
+        spec.addOption(OptionSpec.builder(HELP).description("show this help").build());
         return spec;
     }
 }

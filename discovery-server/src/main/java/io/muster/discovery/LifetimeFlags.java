@@ -26,12 +26,12 @@ final class LifetimeFlags {
 
     static void addTo(CommandSpec spec) {
         spec.addOption(FlagReader.option(
-                "TIME", "lifetime of a token without all its members, or never (default 7d)", EXPIRE_INCOMPLETE));
-        spec.addOption(FlagReader.option("TIME", "lifetime of a complete token (default never)", EXPIRE_COMPLETE));
+                "TIME", "TTL of a token that still lacks members, or never (default 7d)", EXPIRE_INCOMPLETE));
+        spec.addOption(FlagReader.option("TIME", "TTL of a complete token (default never)", EXPIRE_COMPLETE));
         spec.addOption(FlagReader.option(
-                "TIME", "how long the page of an expired token stays (default 7d)", REMEMBER_EXPIRED));
+                "TIME", "retention of an expired token's status page (default 7d)", REMEMBER_EXPIRED));
         spec.addOption(FlagReader.option(
-                "FILE", "its first line is the secret for /admin/tokens (default: no access)", ADMIN_SECRET_FILE));
+                "FILE", "its first line is the secret for /admin/tokens (default no access)", ADMIN_SECRET_FILE));
     }
 
     Lifetimes lifetimes() {

@@ -9,20 +9,20 @@ import java.util.List;
 
 /// The verbs for access control.
 final class AccessVerbs {
-    private static final Flag ROLES = Flag.list("roles", "names of roles, comma-separated");
-    private static final Flag PATH = Flag.text("path", "a key, or a prefix of keys such as /a/*");
-    private static final Flag READ = Flag.toggle("read", "reading");
-    private static final Flag WRITE = Flag.toggle("write", "writing");
-    private static final Flag READWRITE = Flag.toggle("readwrite", "both");
+    private static final Flag ROLES = Flag.list("roles", "comma-separated role names");
+    private static final Flag PATH = Flag.text("path", "key, or key prefix such as /a/*");
+    private static final Flag READ = Flag.toggle("read", "read permission");
+    private static final Flag WRITE = Flag.toggle("write", "write permission");
+    private static final Flag READWRITE = Flag.toggle("readwrite", "read and write permission");
     private static final List<Flag> PERMISSIONS = List.of(PATH, READ, WRITE, READWRITE);
 
     static final Verb USER = new Verb.Group(
             "user",
-            "list, add, change and remove users",
+            "manage users",
             List.of(
                     new Verb.Leaf("add", "add a user", "<name>[:password]", List.of(), AccessVerbs::addUser),
                     new Verb.Leaf("get", "show a user's roles", "<name>", List.of(), AccessVerbs::showUser),
-                    new Verb.Leaf("list", "show all users", "", List.of(), AccessVerbs::listUsers),
+                    new Verb.Leaf("list", "list all users", "", List.of(), AccessVerbs::listUsers),
                     new Verb.Leaf("remove", "remove a user", "<name>", List.of(), AccessVerbs::removeUser),
                     new Verb.Leaf("grant", "grant roles to a user", "<name>", List.of(ROLES), AccessVerbs::grantRoles),
                     new Verb.Leaf(
@@ -31,11 +31,11 @@ final class AccessVerbs {
 
     static final Verb ROLE = new Verb.Group(
             "role",
-            "list, add, change and remove roles",
+            "manage roles and their permissions",
             List.of(
                     new Verb.Leaf("add", "add a role", "<name>", List.of(), AccessVerbs::addRole),
                     new Verb.Leaf("get", "show the permissions of a role", "<name>", List.of(), AccessVerbs::showRole),
-                    new Verb.Leaf("list", "show all roles", "", List.of(), AccessVerbs::listRoles),
+                    new Verb.Leaf("list", "list all roles", "", List.of(), AccessVerbs::listRoles),
                     new Verb.Leaf("remove", "remove a role", "<name>", List.of(), AccessVerbs::removeRole),
                     new Verb.Leaf(
                             "grant", "grant a permission to a role", "<name>", PERMISSIONS, AccessVerbs::grantPath),
@@ -48,10 +48,10 @@ final class AccessVerbs {
 
     static final Verb AUTH = new Verb.Group(
             "auth",
-            "switch access control on and off",
+            "enable or disable authentication",
             List.of(
-                    new Verb.Leaf("enable", "require authentication", "", List.of(), AccessVerbs::enable),
-                    new Verb.Leaf("disable", "stop requiring authentication", "", List.of(), AccessVerbs::disable)));
+                    new Verb.Leaf("enable", "enable authentication", "", List.of(), AccessVerbs::enable),
+                    new Verb.Leaf("disable", "disable authentication", "", List.of(), AccessVerbs::disable)));
 
     private AccessVerbs() {}
 

@@ -15,37 +15,36 @@ import java.util.List;
 
 /// The verbs that copy keys between a cluster and a file.
 final class FileVerbs {
-    private static final Flag FORMAT = Flag.text("format", "json or yaml; by default that of the file's extension");
-    private static final Flag TO = Flag.text("to", "file to write instead of standard output");
-    private static final Flag DRY_RUN = Flag.toggle("dry-run", "only print the changes");
-    private static final Flag SNAP = Flag.text("snap", "import the JSON of an original v2 store instead");
+    private static final Flag FORMAT = Flag.text("format", "json or yaml (default: from the file extension)");
+    private static final Flag TO = Flag.text("to", "write to this file instead of stdout");
+    private static final Flag DRY_RUN = Flag.toggle("dry-run", "print the changes without applying them");
+    private static final Flag SNAP = Flag.text("snap", "import an etcd v2 store dump (JSON) instead");
     private static final Flag HIDDEN = Flag.list("hidden", "with --snap: hidden keys to import, comma-separated");
     private static final Flag CLIENTS =
-            new Flag(List.of("c"), Flag.Kind.NUMBER, "10", "with --snap: accepted for compatibility, without effect");
+            new Flag(List.of("c"), Flag.Kind.NUMBER, "10", "with --snap: ignored; accepted for compatibility");
 
-    private static final Flag DATA_DIR = Flag.text("data-dir", "directory of a running or stopped member");
-    private static final Flag WAL_DIR = Flag.text("wal-dir", "directory of its log, if separate");
+    private static final Flag DATA_DIR = Flag.text("data-dir", "data directory of a running or stopped member");
+    private static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory, if the member has one");
 
     static final Verb EXPORT = new Verb.Leaf(
             "export",
-            "write everything below a directory, by default the root, as JSON or YAML; omit hidden keys",
+            "export a directory (default /) recursively as JSON or YAML, without hidden keys",
             "[key]",
             List.of(FORMAT, TO),
             FileVerbs::export);
     static final Verb IMPORT = new Verb.Leaf(
             "import",
-            "set the keys in an exported file or in a data directory, and keep all others",
+            "import keys from an export file or a data directory; other keys are kept",
             "<file or -> [key]",
             List.of(DRY_RUN, FORMAT, DATA_DIR, WAL_DIR, SNAP, HIDDEN, CLIENTS),
             FileVerbs::load);
 
-    private static final Flag BACKUP_DIR = Flag.text("backup-dir", "directory for the backup");
-    private static final Flag BACKUP_WAL_DIR =
-            Flag.text("backup-wal-dir", "directory for the backup's log, if separate");
+    private static final Flag BACKUP_DIR = Flag.text("backup-dir", "destination data directory");
+    private static final Flag BACKUP_WAL_DIR = Flag.text("backup-wal-dir", "dedicated destination WAL directory");
 
     static final Verb BACKUP = new Verb.Leaf(
             "backup",
-            "copy a member's data directory into one that starts a new cluster of one member",
+            "back up a member's data directory; the copy starts a new single-member cluster",
             "",
             List.of(DATA_DIR, WAL_DIR, BACKUP_DIR, BACKUP_WAL_DIR),
             FileVerbs::backup);

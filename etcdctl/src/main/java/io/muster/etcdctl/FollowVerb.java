@@ -8,12 +8,12 @@ import java.util.List;
 
 /// The verb `follow`.
 record FollowVerb(DataDirCommands.DataDirPaths from) implements Subcommand {
-    private static final Flag DATA_DIR = Flag.text("data-dir", "directory of the running old member");
-    private static final Flag WAL_DIR = Flag.text("wal-dir", "directory of its log, if separate");
+    private static final Flag DATA_DIR = Flag.text("data-dir", "data directory of the running etcd member");
+    private static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory, if the member has one");
 
     static final Verb FOLLOW = new Verb.Leaf(
             "follow",
-            "copy a running etcd 2 or 3 from its data directory until it stops, so that this version can go on at once",
+            "replicate a running etcd 2 or 3 member's data directory until it stops, for a fast cutover",
             "",
             List.of(DATA_DIR, WAL_DIR),
             FollowVerb::read);

@@ -40,30 +40,30 @@ record GlobalOptions(
 
     static final Flag HELP = Flag.toggle("help", "show help").withLetter("h");
     static final Flag VERSION = Flag.toggle("version", "print the version").withLetter("v");
-    private static final Flag DEBUG = Flag.toggle("debug", "show requests as curl commands");
+    private static final Flag DEBUG = Flag.toggle("debug", "print each request as a curl command");
     private static final Flag NO_SYNC =
-            Flag.toggle("no-sync", "use only the given endpoints, not those of all members");
-    private static final Flag OUTPUT = Flag.text("output", "format of answers: simple, extended or json")
+            Flag.toggle("no-sync", "use only the given endpoints; do not fetch the member list");
+    private static final Flag OUTPUT = Flag.text("output", "output format: simple, extended or json")
             .withLetter("o")
             .withDefault("simple");
-    private static final Flag DISCOVERY_SRV = Flag.text("discovery-srv", "domain whose SRV records name the members")
+    private static final Flag DISCOVERY_SRV = Flag.text("discovery-srv", "domain to query for endpoint SRV records")
             .withLetter("D");
     private static final Flag PEERS =
             Flag.text("peers", "deprecated: use --endpoints").withLetter("C");
     private static final Flag ENDPOINT = Flag.text("endpoint", "deprecated: use --endpoints");
     private static final Flag ENDPOINTS =
-            Flag.text("endpoints", "URLs of members, comma-separated (http://127.0.0.1:2379,http://127.0.0.1:4001)");
-    private static final Flag CERT_FILE = Flag.text("cert-file", "PEM client certificate for HTTPS servers");
+            Flag.text("endpoints", "comma-separated client URLs (default http://127.0.0.1:2379,http://127.0.0.1:4001)");
+    private static final Flag CERT_FILE = Flag.text("cert-file", "PEM client certificate for TLS");
     private static final Flag KEY_FILE =
-            Flag.text("key-file", "PEM private key of the certificate; may be the same file");
-    private static final Flag CA_FILE = Flag.text("ca-file", "PEM authorities for the certificates of HTTPS servers");
+            Flag.text("key-file", "PEM client key; may be the certificate file");
+    private static final Flag CA_FILE = Flag.text("ca-file", "PEM CA bundle that verifies server certificates");
     private static final Flag USERNAME = Flag.text(
-                    "username", "user:password; without a password, the command asks for it")
+                    "username", "user[:password]; prompts for the password if omitted")
             .withLetter("u");
     private static final Flag TIMEOUT =
-            Flag.duration("timeout", "1s", "timeout for one member to connect, and again to answer");
+            Flag.duration("timeout", "1s", "connect timeout and response header timeout per endpoint");
     private static final Flag TOTAL_TIMEOUT =
-            Flag.duration("total-timeout", "5s", "timeout of a request to all members together");
+            Flag.duration("total-timeout", "5s", "total timeout of a request across all endpoints");
 
     static final List<Flag> FLAGS = List.of(
             DEBUG,

@@ -8,14 +8,15 @@ final class Help {
     private Help() {}
 
     static String program() {
-        return "etcdctl reads and changes the v2 keyspace of an etcd cluster.\n\n"
+        return "etcdctl is a command-line client for the etcd v2 API.\n\n"
                 + "Usage:\n   etcdctl [options] command [command options] [arguments]\n\n"
                 + "Commands:\n" + verbs(VerbTable.ALL)
-                + "   help              show this, or help for one command\n\n"
+                + "   help              show this help, or the help for a command\n\n"
                 + "Options:\n" + Flag.table(GlobalOptions.FLAGS)
-                + "\nVariables: ETCDCTL_ENDPOINTS, _ENDPOINT, _PEERS, _CERT_FILE, _KEY_FILE, _CA_FILE, _USERNAME;"
-                + " an option wins over its variable.\n"
-                + "Exit codes: 0 done, 1 bad arguments, 2 no connection, 4 refused by the server, 5 unhealthy.\n";
+                + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_ENDPOINT, ETCDCTL_PEERS, ETCDCTL_DISCOVERY_SRV,\n"
+                + "ETCDCTL_CERT_FILE, ETCDCTL_KEY_FILE, ETCDCTL_CA_FILE, ETCDCTL_USERNAME."
+                + " Options take precedence.\n"
+                + "Exit codes: 0 success, 1 bad arguments, 2 no connection, 4 rejected by the server, 5 unhealthy.\n";
     }
 
     static String verb(String path, Verb verb) {
@@ -27,7 +28,7 @@ final class Help {
                         + "\n"
                         + (leaf.flags().isEmpty() ? "" : "\nCommand options:\n" + Flag.table(leaf.flags()))
                         + (leaf.usage().contains("<value>")
-                                ? "\nWithout <value>, the command reads it from standard input."
+                                ? "\nIf <value> is omitted, it is read from stdin."
                                         + " Put -- before a value that begins with a dash.\n"
                                 : "");
             case Verb.Group group ->

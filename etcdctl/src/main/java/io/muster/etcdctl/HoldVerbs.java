@@ -22,18 +22,18 @@ import java.util.List;
 record HoldVerbs(String what, Key directory, String value, Duration ttl, List<String> program) implements Subcommand {
     private static final int TTL_SECONDS_MIN = 3;
     private static final int TTL_SECONDS_MAX = 86_400;
-    static final Flag TTL = Flag.number("ttl", "seconds until others go on after this one has died")
+    static final Flag TTL = Flag.number("ttl", "TTL in seconds of the lock, leadership, claim or registration")
             .withDefault("10");
 
     static final Verb LOCK = new Verb.Leaf(
             "lock",
-            "wait for a lock, and hold it while a program runs, which gets ETCD_LOCK_INDEX",
+            "acquire a lock and hold it while a program runs; sets ETCD_LOCK_INDEX",
             "<name> [program] [arguments...]",
             List.of(TTL),
             HoldVerbs::lock);
     static final Verb ELECT = new Verb.Leaf(
             "elect",
-            "wait to be elected, and lead while a program runs; without a value, print the leader's",
+            "campaign, then lead while a program runs; without a value, print the leader's value",
             "<election> [value] [program] [arguments...]",
             List.of(TTL),
             HoldVerbs::elect);

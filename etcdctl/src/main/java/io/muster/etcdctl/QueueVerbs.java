@@ -12,13 +12,13 @@ import java.util.List;
 final class QueueVerbs {
     static final Verb QUEUE = new Verb.Group(
             "queue",
-            "hand out values, oldest first",
+            "push to and pop from a FIFO queue",
             List.of(
-                    new Verb.Leaf("push", "add a value", "<queue> <value>", List.of(), QueueVerbs::push),
+                    new Verb.Leaf("push", "enqueue a value", "<queue> <value>", List.of(), QueueVerbs::push),
                     new Verb.Leaf(
                             "pop",
-                            "wait for a value, and print it; or run a program with it as ETCD_QUEUE_VALUE, and remove"
-                                    + " it when that succeeds",
+                            "wait for a value and print it, or pass it to a program as ETCD_QUEUE_VALUE and"
+                    + " remove it if the program succeeds",
                             "<queue> [program] [arguments...]",
                             List.of(HoldVerbs.TTL),
                             QueueVerbs::pop)));

@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /// @param check a URL or a command for the shell; empty for none
 record RegisterVerb(Key key, String address, String check, Duration ttl) implements Subcommand {
     private static final Flag CHECK =
-            Flag.text("check", "a URL or a command; the service is listed only while it succeeds");
+            Flag.text("check", "health check URL or command; registered only while it succeeds");
 
     static final Verb REGISTER = new Verb.Leaf(
             "register",
-            "list an address of a service until interrupted",
+            "register a service address until interrupted",
             "<service> <address>",
             List.of(CHECK, HoldVerbs.TTL),
             RegisterVerb::read);

@@ -18,20 +18,20 @@ import java.util.Map;
 /// stand anywhere in the line.
 final class V3Commands {
     private static final Flag ENDPOINTS =
-            Flag.text("endpoints", "URL of the one member to ask").withDefault("127.0.0.1:2379");
-    private static final Flag WRITE_OUT = Flag.text("write-out", "format of status: simple, json, table or fields")
+            Flag.text("endpoints", "client URL of a single member").withDefault("127.0.0.1:2379");
+    private static final Flag WRITE_OUT = Flag.text("write-out", "status format: simple, json, table or fields")
             .withLetter("w")
             .withDefault("simple");
-    private static final Flag USER = Flag.text("user", "user:password; without a password, the command asks for it");
-    private static final Flag CERT = Flag.text("cert", "PEM client certificate for HTTPS servers");
-    private static final Flag KEY = Flag.text("key", "PEM private key of the certificate; may be the same file");
-    private static final Flag CA_CERT = Flag.text("cacert", "PEM authorities for the certificates of HTTPS servers");
-    private static final Flag DIAL_TIMEOUT = Flag.duration("dial-timeout", "2s", "timeout of connections");
-    private static final Flag DATA_DIR = Flag.text("data-dir", "restore: directory to create; by default NAME.etcd");
-    private static final Flag WAL_DIR = Flag.text("wal-dir", "restore: directory for the log, if separate");
+    private static final Flag USER = Flag.text("user", "user[:password]; prompts for the password if omitted");
+    private static final Flag CERT = Flag.text("cert", "PEM client certificate for TLS");
+    private static final Flag KEY = Flag.text("key", "PEM client key; may be the certificate file");
+    private static final Flag CA_CERT = Flag.text("cacert", "PEM CA bundle that verifies server certificates");
+    private static final Flag DIAL_TIMEOUT = Flag.duration("dial-timeout", "2s", "connection timeout");
+    private static final Flag DATA_DIR = Flag.text("data-dir", "restore: data directory (default NAME.etcd)");
+    private static final Flag WAL_DIR = Flag.text("wal-dir", "restore: dedicated WAL directory");
     private static final Flag NAME =
-            Flag.text("name", "restore: the member's name").withDefault("default");
-    private static final Flag CLUSTER = Flag.text("initial-cluster", "restore: all members of the new cluster")
+            Flag.text("name", "restore: member name").withDefault("default");
+    private static final Flag CLUSTER = Flag.text("initial-cluster", "restore: initial members of the new cluster")
             .withDefault("default=http://localhost:2380");
     private static final Flag TOKEN = Flag.text("initial-cluster-token", "restore: token of the new cluster")
             .withDefault("etcd-cluster");
@@ -150,10 +150,11 @@ final class V3Commands {
     }
 
     private static String help() {
-        return "etcdctl with ETCDCTL_API=3 saves and restores snapshots of our own servers.\n\n"
-                + "Usage:\n   etcdctl snapshot save <file> [options]     save all keys of the cluster\n"
-                + "   etcdctl snapshot status <file> [options]   show the content of a snapshot\n"
-                + "   etcdctl snapshot restore <file> [options] create a data directory for a member of a new cluster\n\n"
-                + "Options:\n" + Flag.table(FLAGS);
+        return "etcdctl with ETCDCTL_API=3 saves and restores snapshots of Muster clusters.\n\n"
+                + "Usage:\n   etcdctl snapshot save <file> [options]     save a snapshot of all keys\n"
+                + "   etcdctl snapshot status <file> [options]   print a summary of a snapshot\n"
+                + "   etcdctl snapshot restore <file> [options]  create a data directory for a new cluster's member\n\n"
+                + "Options:\n" + Flag.table(FLAGS)
+                + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_CACERT.\n";
     }
 }

@@ -17,28 +17,27 @@ import org.jspecify.annotations.Nullable;
 
 /// The table of all commands, in the order of the help text.
 final class VerbTable {
-    private static final Flag TTL = Flag.number("ttl", "seconds until it expires; 0 means never");
-    private static final Flag SORT = Flag.toggle("sort", "order the result by key");
-    private static final Flag QUORUM = Flag.toggle("quorum", "read with a quorum, which sees every acknowledged write")
+    private static final Flag TTL = Flag.number("ttl", "TTL in seconds; 0 never expires");
+    private static final Flag SORT = Flag.toggle("sort", "sort the result by key");
+    private static final Flag QUORUM = Flag.toggle("quorum", "quorum read, which sees every acknowledged write")
             .withLetter("q");
     private static final Flag RECURSIVE =
-            Flag.toggle("recursive", "include everything below the key").withLetter("r");
-    private static final Flag SLASHES = Flag.toggle("p", "mark directories with a trailing slash");
-    private static final Flag IN_ORDER = Flag.toggle("in-order", "create an ordered name below the directory <key>");
-    private static final Flag DIR = Flag.toggle("dir", "remove an empty directory, too");
-    private static final Flag SWAP_WITH_VALUE = Flag.text("swap-with-value", "only if this is the current value");
-    private static final Flag SWAP_WITH_INDEX = Flag.number("swap-with-index", "only if this is its modified index");
-    private static final Flag WITH_VALUE = Flag.text("with-value", "only if this is the current value");
-    private static final Flag WITH_INDEX = Flag.number("with-index", "only if this is its modified index");
-    private static final Flag AFTER_INDEX =
-            Flag.number("after-index", "begin after this index, not with the next change");
+            Flag.toggle("recursive", "include all keys under the directory").withLetter("r");
+    private static final Flag SLASHES = Flag.toggle("p", "append a slash to directory names");
+    private static final Flag IN_ORDER = Flag.toggle("in-order", "create an in-order key in the directory <key>");
+    private static final Flag DIR = Flag.toggle("dir", "also allow removing an empty directory");
+    private static final Flag SWAP_WITH_VALUE = Flag.text("swap-with-value", "set only if the current value matches");
+    private static final Flag SWAP_WITH_INDEX = Flag.number("swap-with-index", "set only if modifiedIndex matches");
+    private static final Flag WITH_VALUE = Flag.text("with-value", "remove only if the current value matches");
+    private static final Flag WITH_INDEX = Flag.number("with-index", "remove only if modifiedIndex matches");
+    private static final Flag AFTER_INDEX = Flag.number("after-index", "watch for events after this index");
     private static final Flag FOREVER =
-            Flag.toggle("forever", "go on until interrupted").withLetter("f");
+            Flag.toggle("forever", "keep watching until interrupted").withLetter("f");
     private static final Flag CURSOR_FILE =
-            Flag.text("cursor-file", "file with the last printed event, after which the watch continues without gaps");
-    private static final Flag TREE = Flag.toggle("tree", "print everything below the key as a tree");
+            Flag.text("cursor-file", "file that records the last event, to resume the watch without gaps");
+    private static final Flag TREE = Flag.toggle("tree", "print the directory recursively as a tree");
     private static final Flag CHECK_FOREVER =
-            Flag.toggle("forever", "check every ten seconds until interrupted").withLetter("f");
+            Flag.toggle("forever", "repeat every 10 seconds until interrupted").withLetter("f");
 
     static final List<Verb> ALL = List.of(
             FileVerbs.BACKUP,
@@ -50,12 +49,12 @@ final class VerbTable {
                     VerbTable::health),
             new Verb.Leaf(
                     "mk",
-                    "create a key that does not exist yet",
+                    "create a key; fail if it exists",
                     "<key> <value>",
                     List.of(IN_ORDER, TTL),
                     VerbTable::mk),
             new Verb.Leaf(
-                    "mkdir", "create a directory that does not exist yet", "<key>", List.of(TTL), VerbTable::mkdir),
+                    "mkdir", "create a directory; fail if it already exists", "<key>", List.of(TTL), VerbTable::mkdir),
             new Verb.Leaf(
                     "rm",
                     "remove a key or a directory",
@@ -66,7 +65,7 @@ final class VerbTable {
             new Verb.Leaf("get", "print the value of a key", "<key>", List.of(SORT, QUORUM), VerbTable::get),
             new Verb.Leaf(
                     "ls",
-                    "list a directory, by default the root",
+                    "list a directory (default /)",
                     "[key]",
                     List.of(SORT, RECURSIVE, SLASHES, QUORUM, TREE),
                     VerbTable::ls),
@@ -77,19 +76,19 @@ final class VerbTable {
                     List.of(TTL, SWAP_WITH_VALUE, SWAP_WITH_INDEX),
                     VerbTable::set),
             new Verb.Leaf(
-                    "setdir", "create a directory, or replace a key by one", "<key>", List.of(TTL), VerbTable::setdir),
+                    "setdir", "create a directory, replacing any key", "<key>", List.of(TTL), VerbTable::setdir),
             new Verb.Leaf(
-                    "update", "change the value of an existing key", "<key> <value>", List.of(TTL), VerbTable::update),
-            new Verb.Leaf("updatedir", "change the expiry of a directory", "<key>", List.of(TTL), VerbTable::updatedir),
+                    "update", "update the value of an existing key", "<key> <value>", List.of(TTL), VerbTable::update),
+            new Verb.Leaf("updatedir", "update the TTL of a directory", "<key>", List.of(TTL), VerbTable::updatedir),
             new Verb.Leaf(
                     "watch",
-                    "wait for a change of a key, and print it",
+                    "watch a key and print the next change",
                     "<key>",
                     List.of(FOREVER, AFTER_INDEX, RECURSIVE, CURSOR_FILE),
                     VerbTable::watch),
             new Verb.Leaf(
                     "exec-watch",
-                    "run a program at each change, one at a time, with ETCD_WATCH_ACTION, _KEY, _VALUE, _MODIFIED_INDEX",
+                    "run a program serially for each change; sets ETCD_WATCH_{ACTION,KEY,VALUE,MODIFIED_INDEX}",
                     "<key> -- <program> [arguments...]",
                     List.of(AFTER_INDEX, RECURSIVE, CURSOR_FILE),
                     VerbTable::execWatch),
@@ -101,13 +100,13 @@ final class VerbTable {
                     "member",
                     "list, add, remove and update members",
                     List.of(
-                            new Verb.Leaf("list", "show the members", "", List.of(), VerbTable::listMembers),
+                            new Verb.Leaf("list", "list the members", "", List.of(), VerbTable::listMembers),
                             new Verb.Leaf(
                                     "add", "add a new member", "<name> <peerURL>", List.of(), VerbTable::addMember),
                             new Verb.Leaf("remove", "remove a member", "<id>", List.of(), VerbTable::removeMember),
                             new Verb.Leaf(
                                     "update",
-                                    "change the peer URLs of a member",
+                                    "update the peer URLs of a member",
                                     "<id> <peerURL,...>",
                                     List.of(),
                                     VerbTable::updateMember))),
@@ -119,7 +118,7 @@ final class VerbTable {
             AccessVerbs.AUTH,
             new Verb.Leaf(
                     "completion",
-                    "print a script that completes verbs, options and keys in the shell",
+                    "print a shell completion script for commands, options and keys",
                     "<bash or zsh>",
                     List.of(),
                     VerbTable::completion));

@@ -20,7 +20,7 @@ final class VerbTable {
             new Verb(
                     "cat",
                     "UNIT",
-                    "Print the unit file that the cluster has",
+                    "Print the contents of a submitted unit file",
                     "retrieving unit",
                     List.of(),
                     ListVerbs::cat),
@@ -34,14 +34,14 @@ final class VerbTable {
             new Verb(
                     "drain",
                     "MACHINE",
-                    "Move all units off a machine, and close it to new ones",
+                    "Cordon a machine and reschedule its units",
                     "moving units",
                     MOVING,
                     MoveVerbs::drain),
             new Verb(
                     "fd-forward",
                     "SOCKET",
-                    "Join standard input and output to a unix socket",
+                    "Proxy stdin and stdout to a Unix socket",
                     "forwarding",
                     List.of(),
                     RemoteVerbs::forward),
@@ -55,36 +55,36 @@ final class VerbTable {
             new Verb(
                     "list-machines",
                     "",
-                    "List the machines of the cluster",
+                    "List the machines in the cluster",
                     "retrieving list of active machines",
                     List.of(FULL, NO_LEGEND, Options.MACHINE_FIELDS),
                     ListVerbs::machines),
             new Verb(
                     "list-unit-files",
                     "",
-                    "List the units that the cluster knows",
+                    "List the submitted unit files",
                     "retrieving list of units from repository",
                     List.of(FULL, NO_LEGEND, Options.FILE_FIELDS),
                     ListVerbs::files),
             new Verb(
                     "list-units",
                     "",
-                    "List the units on machines, with their state",
+                    "List the scheduled units and their state",
                     "retrieving list of units from repository",
                     List.of(FULL, NO_LEGEND, Options.UNIT_FIELDS),
                     ListVerbs::units),
-            new Verb("load", "UNIT...", "Put units on machines", "loading units", RAISING, StateVerbs::load),
+            new Verb("load", "UNIT...", "Schedule and load units", "loading units", RAISING, StateVerbs::load),
             new Verb(
                     "rebalance",
                     "",
-                    "Even out how many units machines have",
+                    "Reschedule units to balance their number across machines",
                     "moving units",
                     MOVING,
                     MoveVerbs::rebalance),
             new Verb(
                     "restart",
                     "UNIT...",
-                    "Stop units and start them again",
+                    "Restart units on their machines",
                     "restarting units",
                     List.of(BLOCK_ATTEMPTS),
                     StateVerbs::restart),
@@ -99,35 +99,35 @@ final class VerbTable {
             new Verb(
                     "status",
                     "UNIT...",
-                    "Print what systemd says of units",
+                    "Print the systemd status of units",
                     "retrieving unit",
                     List.of(SSH_PORT),
                     RemoteVerbs::status),
             new Verb(
                     "stop",
                     "UNIT...",
-                    "Stop units, which stay on machines",
+                    "Stop units but keep them loaded on their machines",
                     "stopping units",
                     LOWERING,
                     StateVerbs::stop),
             new Verb(
                     "submit",
                     "UNIT...",
-                    "Make units known to the cluster",
+                    "Upload unit files without scheduling them",
                     "creating units",
                     List.of(REPLACE),
                     StateVerbs::submit),
             new Verb(
                     "uncordon",
                     "MACHINE",
-                    "Open a drained machine to new units again",
+                    "Make a drained machine schedulable again",
                     "opening machine",
                     List.of(),
                     MoveVerbs::uncordon),
             new Verb(
                     "unload",
                     "UNIT...",
-                    "Stop units and take them off machines",
+                    "Stop and unschedule units, keeping their unit files",
                     "unloading units",
                     LOWERING,
                     StateVerbs::unload));
@@ -157,7 +157,7 @@ final class VerbTable {
 
     static String help() {
         StringBuilder text = new StringBuilder("""
-                fleetctl starts, stops and shows the units of a cluster.
+                fleetctl manages systemd units across a fleet cluster.
 
                 Usage:
                   fleetctl [OPTION...] COMMAND [ARGUMENT...]
@@ -167,7 +167,7 @@ final class VerbTable {
         for (Verb verb : ALL) {
             text.append(String.format("  %-16s %s%n", verb.name(), verb.about()));
         }
-        text.append(String.format("  %-16s %s%n", "help", "Show this, or the options of a command"));
+        text.append(String.format("  %-16s %s%n", "help", "Show this help, or the help for a command"));
         text.append(String.format("  %-16s %s%n", "version", "Print the version"));
         return text.append(globalOptions()).toString();
     }
@@ -183,7 +183,7 @@ final class VerbTable {
     }
 
     private static String globalOptions() {
-        StringBuilder text = new StringBuilder("\nOptions of all commands, each also as a variable FLEETCTL_NAME:\n");
+        StringBuilder text = new StringBuilder("\nGlobal options (environment: FLEETCTL_<OPTION>):\n");
         Options.GLOBAL.forEach(flag -> text.append(flag.help()));
         return text.toString();
     }

@@ -10,9 +10,36 @@ import java.util.Optional;
 sealed interface DaemonCommand {
     String USAGE = """
             usage: fleetd [--config FILE] [--version]
-              --config FILE  the configuration file (default /etc/fleet/fleet.conf); FLEET_* variables override it
+              --config FILE  configuration file (default /etc/fleet/fleet.conf)
               --version      print the version
-              --help, -h     print this help""";
+              --help, -h     show this help
+
+            Settings and defaults (name=value in the configuration file; FLEET_<NAME> takes precedence):
+              etcd_servers=http://127.0.0.1:2379,http://127.0.0.1:4001  comma-separated etcd client URLs
+              etcd_username=                etcd username
+              etcd_password=                etcd password
+              etcd_cafile=                  CA bundle that verifies etcd's certificate
+              etcd_certfile=                TLS client certificate for etcd
+              etcd_keyfile=                 private key for etcd_certfile
+              etcd_key_prefix=/_coreos.com/fleet/  prefix of fleet's keys in etcd
+              etcd_request_timeout=1.0      etcd request timeout in seconds
+              public_ip=                    IP address to advertise (default that of the default route)
+              metadata=                     comma-separated key=value labels for scheduling
+              agent_ttl=30s                 TTL of this machine's heartbeat; its units are rescheduled on expiry
+              engine_reconcile_interval=2.0  seconds between scheduler reconciliations
+              disable_engine=false          never run the scheduler on this machine
+              disable_watches=false         poll etcd instead of watching it
+              fence=false                   stop non-global units before agent_ttl expires if etcd is unreachable
+              disable_remote_journal=false  do not send status and journal output through etcd
+              units_directory=/run/fleet/units/  directory for unit files
+              systemd_user=false            use the systemd user instance
+              token_limit=100               maximum entries per page of an API response
+              api_token_file=               file with the bearer token that TCP clients must send
+              api_certfile=                 TLS server certificate for the API over TCP
+              api_keyfile=                  private key for api_certfile
+              api_cafile=                   CA bundle that verifies client certificates over TCP
+              api_open=false                allow unauthenticated API access over TCP
+              verbosity=0                   any other value enables debug logging""";
 
     /// Print a text and exit with 0.
     record Print(String text) implements DaemonCommand {}

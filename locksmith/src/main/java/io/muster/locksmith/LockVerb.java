@@ -6,12 +6,12 @@ import java.util.stream.Stream;
 
 /// The commands of `locksmithctl`. Each takes at most one argument and has no options of its own.
 enum LockVerb {
-    STATUS("", "show the free lock slots and the holders of the others"),
-    LOCK("[ID]", "take a slot for this machine, or for another one"),
-    UNLOCK("[ID]", "release it"),
-    SET_MAX("N", "let N machines reboot at the same time"),
-    REBOOT("", "take a slot and reboot this machine; unlock releases it afterwards"),
-    SEND_NEED_REBOOT("", "signal to programs on this machine that a reboot is due");
+    STATUS("", "show the available lock slots and the current holders"),
+    LOCK("[ID]", "acquire a lock slot for this machine, or for machine ID"),
+    UNLOCK("[ID]", "release the lock slot of this machine, or of machine ID"),
+    SET_MAX("N", "allow N machines to reboot at the same time"),
+    REBOOT("", "acquire a lock slot and reboot this machine; release it later with unlock"),
+    SEND_NEED_REBOOT("", "signal to local programs that a reboot is needed");
 
     private final String operand;
     private final String summary;

@@ -18,7 +18,7 @@ public final class Locksmithctl {
     private static final int BAD_USAGE = 2;
 
     private static final String HELP = """
-            locksmithctl: which machines of the cluster may reboot now
+            locksmithctl manages the cluster-wide reboot lock.
 
             Usage:
                locksmithctl [options] command [arguments]
@@ -92,7 +92,7 @@ public final class Locksmithctl {
         for (LockVerb verb : LockVerb.values()) {
             out.print(verb.helpLine());
         }
-        out.print("\nOptions, before the command:\n" + Flag.table(Options.ALL));
+        out.print("\nOptions, before the command (environment: LOCKSMITHCTL_<OPTION>):\n" + Flag.table(Options.ALL));
         return 0;
     }
 

@@ -16,17 +16,17 @@ import java.util.Optional;
 /// The `locksmithd` daemon: reboots this machine when that is due, and no other one does.
 public final class Locksmithd {
     private static final String HELP = """
-            locksmithd: reboots this machine when an update needs it
+            locksmithd reboots this machine when an update requires it.
 
             Usage:
                locksmithd [options]
 
-            Variables:
-               REBOOT_STRATEGY                  reboot (default), etcd-lock, best-effort or off
+            Environment:
+               REBOOT_STRATEGY                  reboot, etcd-lock, best-effort or off (default reboot)
                LOCKSMITHD_REBOOT_WINDOW_START   start of the reboot window, such as "Thu 23:00"
-               LOCKSMITHD_REBOOT_WINDOW_LENGTH  its length, such as 1h30m
+               LOCKSMITHD_REBOOT_WINDOW_LENGTH  length of the reboot window, such as 1h30m
 
-            Options, also as variables such as LOCKSMITHD_ENDPOINT:
+            Options (environment: LOCKSMITHD_<OPTION>):
             """;
 
     private static final Rebooter.Time TIME = new Rebooter.Time() {

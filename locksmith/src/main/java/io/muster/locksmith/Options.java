@@ -24,15 +24,15 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
     static final Flag VERSION = Flag.toggle("version", "print the version");
     static final Flag HELP = Flag.toggle("help", "show this help").withLetter("h");
 
-    private static final Flag DEBUG = Flag.toggle("debug", "show each request on the error stream");
-    private static final Flag ENDPOINT = Flag.list("endpoint", "URL of a member; may be repeated")
+    private static final Flag DEBUG = Flag.toggle("debug", "log each request to stderr");
+    private static final Flag ENDPOINT = Flag.list("endpoint", "etcd client URL; may be repeated")
             .withDefault("http://127.0.0.1:2379,http://127.0.0.1:4001");
-    private static final Flag GROUP = Flag.text("group", "the group of machines whose lock it is");
-    private static final Flag CA_FILE = Flag.text("etcd-cafile", "PEM authorities for the members' certificates");
+    private static final Flag GROUP = Flag.text("group", "lock group; each group has its own reboot lock");
+    private static final Flag CA_FILE = Flag.text("etcd-cafile", "PEM CA bundle that verifies etcd's certificate");
     private static final Flag CERT_FILE = Flag.text("etcd-certfile", "PEM client certificate");
-    private static final Flag KEY_FILE = Flag.text("etcd-keyfile", "PEM private key of the certificate");
-    private static final Flag USERNAME = Flag.text("etcd-username", "the user of the keyspace");
-    private static final Flag PASSWORD = Flag.text("etcd-password", "its password");
+    private static final Flag KEY_FILE = Flag.text("etcd-keyfile", "PEM private key for --etcd-certfile");
+    private static final Flag USERNAME = Flag.text("etcd-username", "etcd username");
+    private static final Flag PASSWORD = Flag.text("etcd-password", "etcd password");
 
     static final List<Flag> ALL =
             List.of(ENDPOINT, GROUP, CA_FILE, CERT_FILE, KEY_FILE, USERNAME, PASSWORD, DEBUG, VERSION, HELP);

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "apply",
         description =
-                "Set up this system as user-data describes, with the steps that plan prints. A second run changes nothing.",
+                "Apply user-data to this system, running the steps that plan prints. Idempotent.",
         mixinStandardHelpOptions = true)
 final class ApplyCommand implements Callable<Integer> {
     @Mixin

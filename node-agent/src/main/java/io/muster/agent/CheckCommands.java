@@ -13,16 +13,16 @@ import java.util.List;
 final class CheckCommands {
     static final List<String> NAMES = List.of("validate", "explain", "schema");
     static final String USAGE = """
-            Commands that only check user-data:
-              validate [OPTIONS] FILE...  check user-data; - is standard input
-                --format=text|json|sarif  the format of the findings
-                --scope=all|coreos        coreos leaves all other keys to cloud-init
+            Validation commands:
+              validate [OPTIONS] FILE...  validate user-data; - reads stdin
+                --format=text|json|sarif  output format
+                --scope=all|coreos        coreos skips the keys that cloud-init owns
                 --strict                  exit with 2 when there are warnings
                 --private-ipv4=IP, --public-ipv4=IP, --private-ipv6=IP, --public-ipv6=IP
-                                          the machine's addresses; reports missing ones
+                                          machine addresses; missing ones are reported
                 --machines=N              number of machines, to check the cluster size
-                --online                  ask the discovery service for the cluster size
-              explain [KEY | CODE]        explain a key, such as coreos.etcd2, or a code
+                --online                  query the discovery service for the size
+              explain [KEY | CODE]        describe a key (coreos.etcd2) or finding code
               schema                      print the JSON Schema for editors
             Exit codes of validate: 0 no errors, 1 errors, 2 warnings with --strict or an
             invalid command line.

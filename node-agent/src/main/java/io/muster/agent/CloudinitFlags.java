@@ -83,7 +83,9 @@ record CloudinitFlags(Map<String, String> values) {
     static String usage() {
         StringBuilder text = new StringBuilder("""
                 Usage: coreos-cloudinit OPTION...
-                Applies the user-data of a -from-* datasource to this machine; -validate only checks it.
+                Applies the user-data of a -from-* datasource to this machine; -validate only validates it.
+                -oem selects a platform's preset options. -workspace is the directory for scripts and state.
+                -from-metadata-service uses EC2's default address. The other options work as in node-agent apply.
 
                 """);
         new TreeSet<>(SWITCHES).forEach(name -> text.append("  -%s\n".formatted(name)));

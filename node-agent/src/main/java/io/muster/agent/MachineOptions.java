@@ -14,26 +14,26 @@ final class MachineOptions {
     @Option(
             names = "--hostname",
             paramLabel = "NAME",
-            description = "the hostname, unless user-data sets one;" + " also the default name of the member")
+            description = "hostname, unless user-data sets one; also the default member name")
     private @Nullable String hostname;
 
-    @Option(names = "--private-ipv4", paramLabel = "IP", description = "fills $private_ipv4")
+    @Option(names = "--private-ipv4", paramLabel = "IP", description = "value of $private_ipv4")
     private @Nullable String privateIpv4;
 
-    @Option(names = "--public-ipv4", paramLabel = "IP", description = "fills $public_ipv4")
+    @Option(names = "--public-ipv4", paramLabel = "IP", description = "value of $public_ipv4")
     private @Nullable String publicIpv4;
 
-    @Option(names = "--private-ipv6", paramLabel = "IP", description = "fills $private_ipv6")
+    @Option(names = "--private-ipv6", paramLabel = "IP", description = "value of $private_ipv6")
     private @Nullable String privateIpv6;
 
-    @Option(names = "--public-ipv6", paramLabel = "IP", description = "fills $public_ipv6")
+    @Option(names = "--public-ipv6", paramLabel = "IP", description = "value of $public_ipv6")
     private @Nullable String publicIpv6;
 
     @Option(
             names = "--ssh-key-name",
             paramLabel = "NAME",
             defaultValue = "coreos-cloudinit",
-            description = "name of the set of SSH keys (${DEFAULT-VALUE})")
+            description = "name of the SSH key set (default ${DEFAULT-VALUE})")
     private String keyName = "coreos-cloudinit";
 
     @ArgGroup
@@ -44,7 +44,7 @@ final class MachineOptions {
         @Option(names = "--discovery", paramLabel = "URL", description = "replaces the URL that ends in <token>")
         private @Nullable String url;
 
-        @Option(names = "--token", paramLabel = "TOKEN", description = "replaces <token>")
+        @Option(names = "--token", paramLabel = "TOKEN", description = "replaces the <token> placeholder")
         private @Nullable String token;
     }
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 /// The program `node-agent`, and `coreos-cloudinit` when it is started under that name.
 @Command(
         name = "node-agent",
-        description = "Sets up a machine as its user-data describes.",
+        description = "Provisions a machine from its user-data.",
         mixinStandardHelpOptions = true,
         versionProvider = NodeAgent.Version.class,
         footer = {"", CheckCommands.USAGE},

@@ -22,14 +22,10 @@ import picocli.CommandLine.Spec;
 /// `node-agent plan FILE`
 @Command(
         name = "plan",
-        description = "Print the steps for user-data, each with its reason and its changes of"
-                + " files. Nothing is changed.",
+        description = "Dry run: print each step with its reason and file diffs, and change nothing.",
         mixinStandardHelpOptions = true)
 final class PlanCommand implements Callable<Integer> {
-    @Option(
-            names = "--root",
-            paramLabel = "DIR",
-            description = "plan for the system below this folder instead of this one")
+    @Option(names = "--root", paramLabel = "DIR", description = "plan against this root directory instead of /")
     private @Nullable Path root;
 
     @Mixin

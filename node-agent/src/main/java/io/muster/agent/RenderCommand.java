@@ -18,16 +18,16 @@ import picocli.CommandLine.Spec;
 /// `node-agent render --root DIR FILE`
 @Command(
         name = "render",
-        description = "Apply user-data to a folder that stands for the machine's disk.",
+        description = "Apply user-data to a directory that serves as the root filesystem.",
         mixinStandardHelpOptions = true)
 final class RenderCommand implements Callable<Integer> {
-    @Option(names = "--root", paramLabel = "DIR", required = true, description = "the folder")
+    @Option(names = "--root", paramLabel = "DIR", required = true, description = "target root directory")
     private Path root = Path.of("");
 
     @Option(
             names = "--actions",
             paramLabel = "FILE",
-            description = "append a line of JSON for each action that a running system would perform")
+            description = "append a JSON line for each action that would run on a live system")
     private @Nullable Path actions;
 
     @Mixin

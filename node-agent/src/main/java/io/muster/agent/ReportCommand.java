@@ -14,8 +14,8 @@ import picocli.CommandLine.Spec;
 /// `node-agent report`
 @Command(
         name = "report",
-        description = "Send the report of this boot to the discovery page of the machine's token, after the member"
-                + " has registered. The exit code is always 0, so that no unit fails with it.",
+        description = "Send the boot report to the discovery token's status page once the member has registered."
+                    + " Always exits with 0, so it cannot fail a unit.",
         mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
@@ -24,13 +24,13 @@ final class ReportCommand implements Callable<Integer> {
             names = "--patience",
             paramLabel = "SECONDS",
             defaultValue = "300",
-            description = "how long to wait for the registration (${DEFAULT-VALUE})")
+            description = "timeout for the member to register (default ${DEFAULT-VALUE})")
     private int patience;
 
     @Mixin
     private ReportOptions page = new ReportOptions();
 
-    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", description = "the system below this folder")
+    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", description = "root directory of the system")
     private Path root = Path.of("/");
 
     @Spec

@@ -6,8 +6,8 @@ import picocli.CommandLine.Option;
 final class ReportOptions {
     @Option(
             names = "--whole-report",
-            description = "publish each step of the boot, with the names of users, files and units,"
-                    + " instead of only the outcome; everybody with the token can read them")
+            description = "publish every boot step, including user, file and unit names, instead of only the"
+                    + " result; anyone with the token can read them")
     private boolean whole;
 
     boolean withSteps() {

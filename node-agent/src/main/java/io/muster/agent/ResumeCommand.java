@@ -18,10 +18,10 @@ import picocli.CommandLine.Spec;
         description = "Complete the pending and queued steps of a report.",
         mixinStandardHelpOptions = true)
 final class ResumeCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "FILE", description = "the report")
+    @Parameters(paramLabel = "FILE", description = "boot report")
     private Path file = Path.of("");
 
-    @Option(names = "--workspace", paramLabel = "DIR", description = "the workspace of the run")
+    @Option(names = "--workspace", paramLabel = "DIR", description = "workspace directory")
     private String workspace = TargetSystem.LIVE.workspace();
 
     @Spec

@@ -38,7 +38,7 @@ final class SourceOptions {
     @Option(
             names = "--convert-netconf",
             paramLabel = "FORMAT",
-            description = "convert the platform's network configuration to units of networkd; formats:"
+            description = "convert the platform's network configuration to systemd-networkd units:"
                     + " debian, packet, digitalocean or vmware")
     private @Nullable String netconf;
 
@@ -47,7 +47,7 @@ final class SourceOptions {
 
     @Option(
             names = "--lenient",
-            description = "apply accounts, keys and network units of a document with errors, as boot does")
+            description = "apply users, SSH keys and network units despite validation errors, as boot does")
     private boolean lenient;
 
     @Option(
@@ -58,19 +58,19 @@ final class SourceOptions {
 
     private boolean unattended;
 
-    @Option(names = "--from-cloud-init", description = "the user-data and addresses that cloud-init has stored")
+    @Option(names = "--from-cloud-init", description = "read the user-data and addresses cached by cloud-init")
     void cloudInit(boolean wanted) {
         if (wanted) {
             sources.add(new CloudInit(Path.of("/")));
         }
     }
 
-    @Option(names = "--from-file", paramLabel = "FILE", description = "user-data in a file")
+    @Option(names = "--from-file", paramLabel = "FILE", description = "read user-data from a file")
     void file(Path file) {
         sources.add(new FileSource(file));
     }
 
-    @Option(names = "--from-url", paramLabel = "URL", description = "user-data at a URL")
+    @Option(names = "--from-url", paramLabel = "URL", description = "download user-data from a URL")
     void url(String url) {
         sources.add(new UrlSource(url, http));
     }
@@ -78,61 +78,61 @@ final class SourceOptions {
     @Option(
             names = "--from-configdrive",
             paramLabel = "DIR",
-            description = "an OpenStack config drive, mounted at this folder")
+            description = "read the OpenStack config drive mounted at DIR")
     void configDrive(Path folder) {
         sources.add(new ConfigDrive(folder));
     }
 
-    @Option(names = "--from-ec2-metadata", paramLabel = "URL", description = "EC2's metadata service")
+    @Option(names = "--from-ec2-metadata", paramLabel = "URL", description = "use the EC2 metadata service")
     void ec2(String url) {
         sources.add(new Ec2(url, platform));
     }
 
-    @Option(names = "--from-gce-metadata", paramLabel = "URL", description = "Google's metadata service")
+    @Option(names = "--from-gce-metadata", paramLabel = "URL", description = "use the GCE metadata service")
     void gce(String url) {
         sources.add(new Gce(url, platform));
     }
 
-    @Option(names = "--from-digitalocean-metadata", paramLabel = "URL", description = "DigitalOcean's metadata service")
+    @Option(names = "--from-digitalocean-metadata", paramLabel = "URL", description = "use DigitalOcean metadata")
     void digitalOcean(String url) {
         sources.add(new DigitalOcean(url, platform));
     }
 
-    @Option(names = "--from-packet-metadata", paramLabel = "URL", description = "Packet's metadata service")
+    @Option(names = "--from-packet-metadata", paramLabel = "URL", description = "use the Packet metadata service")
     void packet(String url) {
         sources.add(new Packet(url, platform));
     }
 
-    @Option(names = "--from-cloudsigma-metadata", description = "CloudSigma's server context, over the serial port")
+    @Option(names = "--from-cloudsigma-metadata", description = "read the CloudSigma server context (serial port)")
     void cloudSigma(boolean wanted) {
         if (wanted) {
             sources.add(new CloudSigma(SerialPort.CLOUD_SIGMA, Path.of("/")));
         }
     }
 
-    @Option(names = "--from-azure-metadata", paramLabel = "URL", description = "Azure's instance metadata service")
+    @Option(names = "--from-azure-metadata", paramLabel = "URL", description = "use Azure instance metadata")
     void azure(String url) {
         sources.add(new AzureMetadata(url, platform));
     }
 
-    @Option(names = "--from-waagent", paramLabel = "DIR", description = "the folder of Azure's agent")
+    @Option(names = "--from-waagent", paramLabel = "DIR", description = "read the Azure agent's directory")
     void waagent(Path folder) {
         sources.add(new Waagent(folder));
     }
 
-    @Option(names = "--from-vmware-guestinfo", description = "VMware's guestinfo, through vmware-rpctool")
+    @Option(names = "--from-vmware-guestinfo", description = "read VMware guestinfo with vmware-rpctool")
     void vmware(boolean wanted) {
         if (wanted) {
             sources.add(Guestinfo.ofHypervisor("vmware-rpctool", "vmtoolsd", http));
         }
     }
 
-    @Option(names = "--from-vmware-ovf-env", paramLabel = "FILE", description = "an OVF environment in a file")
+    @Option(names = "--from-vmware-ovf-env", paramLabel = "FILE", description = "read an OVF environment file")
     void ovfEnvironment(Path file) {
         sources.add(Guestinfo.ofFile(file, http));
     }
 
-    @Option(names = "--from-proc-cmdline", description = "the URL in the kernel's command line (cloud-config-url)")
+    @Option(names = "--from-proc-cmdline", description = "use cloud-config-url from the kernel command line")
     void procCmdline(boolean wanted) {
         if (wanted) {
             sources.add(new ProcCmdline(ProcCmdline.LINUX, http));

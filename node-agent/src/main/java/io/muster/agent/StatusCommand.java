@@ -19,8 +19,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description =
-                "Print the report of this boot and check its units. Exit code 0 when the machine is in the requested"
-                        + " state, 1 when something has failed, 3 while units are starting or without user-data.",
+                "Print the boot report and check its units. Exits with 0 if the machine is in the desired state,"
+                    + " 1 on failure, and 3 if units are still starting or there is no user-data.",
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     private static final int NOT_YET = 3;
@@ -28,20 +28,20 @@ final class StatusCommand implements Callable<Integer> {
     /// Time for an agent that was started just before this command to save its first report.
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    @Option(names = "--wait", description = "wait until the machine is in the requested state, or a step fails")
+    @Option(names = "--wait", description = "wait until the machine reaches the desired state or a step fails")
     private boolean wait;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "600",
-            description = "the limit of --wait (${DEFAULT-VALUE})")
+            description = "timeout for --wait (default ${DEFAULT-VALUE})")
     private int timeout;
 
     @Option(names = "--json", description = "print the report as JSON")
     private boolean json;
 
-    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", description = "the system below this folder")
+    @Option(names = "--root", paramLabel = "DIR", defaultValue = "/", description = "root directory of the system")
     private Path root = Path.of("/");
 
     @Spec

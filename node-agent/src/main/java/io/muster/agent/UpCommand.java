@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 /// with systemd.
 @Command(
         name = "up",
-        description = "Apply user-data to a folder, then run its member in this process" + " until SIGTERM.",
+        description = "Apply user-data to a directory, then run its etcd member in this process until SIGTERM.",
         mixinStandardHelpOptions = true)
 final class UpCommand implements Callable<Integer> {
     private static final String KEPT_USER_DATA = "/var/lib/coreos-install/user_data";
@@ -51,13 +51,13 @@ final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--user-data",
             paramLabel = "FILE",
-            description = "user-data, unless a --from option names a source")
+            description = "user-data file, if no --from option is given")
     private @Nullable Path file;
 
-    @Option(names = "--root", paramLabel = "DIR", required = true, description = "the folder that stands for its disk")
+    @Option(names = "--root", paramLabel = "DIR", required = true, description = "target root directory")
     private Path folder = Path.of("");
 
-    @Option(names = "--port-base", paramLabel = "N", description = "use ports N to N+3 for 2379, 2380, 4001 and 7001")
+    @Option(names = "--port-base", paramLabel = "N", description = "map ports 2379, 2380, 4001 and 7001 to N..N+3")
     private @Nullable Integer portBase;
 
     @Mixin

@@ -12,7 +12,7 @@ import picocli.CommandLine.Spec;
 
 /// Options that choose user-data, by file or by datasource, and describe the machine.
 final class UserDataOptions {
-    @Parameters(paramLabel = "FILE", arity = "0..1", description = "user-data, unless a --from option names a source")
+    @Parameters(paramLabel = "FILE", arity = "0..1", description = "user-data file, if no --from option is given")
     private @Nullable Path file;
 
     @Mixin

@@ -7,11 +7,11 @@ import java.util.Locale;
 /// The sections below `coreos` that become variables of a service.
 public enum OptionSection {
     /// etcd 0.4. Options of etcd2 are still passed on.
-    ETCD("etcd", "etcd.service", "ETCD_", "the member of a cluster, 0.4 generation"),
-    ETCD2("etcd2", "etcd2.service", "ETCD_", "the member of a cluster"),
-    FLEET("fleet", "fleet.service", "FLEET_", "units scheduled over the cluster"),
-    LOCKSMITH("locksmith", "locksmithd.service", "LOCKSMITHD_", "reboots after updates, one machine after the other"),
-    FLANNEL("flannel", "flanneld.service", "FLANNELD_", "the network of the cluster's containers");
+    ETCD("etcd", "etcd.service", "ETCD_", "etcd 0.4 member configuration"),
+    ETCD2("etcd2", "etcd2.service", "ETCD_", "etcd 2 member configuration"),
+    FLEET("fleet", "fleet.service", "FLEET_", "fleet, the cluster-wide unit scheduler"),
+    LOCKSMITH("locksmith", "locksmithd.service", "LOCKSMITHD_", "locksmith, which coordinates reboots after updates"),
+    FLANNEL("flannel", "flanneld.service", "FLANNELD_", "flannel, the container overlay network");
 
     /// The name of the generated drop-in below `UNIT.d`.
     public static final String DROP_IN = "20-cloudinit.conf";

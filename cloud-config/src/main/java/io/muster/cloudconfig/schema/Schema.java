@@ -21,31 +21,31 @@ public final class Schema {
 
     /// The whole document.
     public static final KeyType.Section DOCUMENT = KeyType.Section.of(List.of(
-            text("hostname", "the machine's name"),
-            texts("ssh_authorized_keys", "public keys that may log in as the user core"),
-            choice("manage_etc_hosts", "maps the machine's name to 127.0.0.1 in /etc/hosts", List.of("localhost")),
+            text("hostname", "hostname of the machine"),
+            texts("ssh_authorized_keys", "authorized SSH public keys for the user core"),
+            choice("manage_etc_hosts", "maps the hostname to 127.0.0.1 in /etc/hosts", List.of("localhost")),
             users(),
             writeFiles(),
-            new SchemaKey("coreos", COREOS, "settings of CoreOS: units, services and updates", null)));
+            new SchemaKey("coreos", COREOS, "CoreOS settings: units, services and updates", null)));
 
     private Schema() {}
 
     private static SchemaKey users() {
         return sections(
                 "users",
-                "accounts to create; an existing one only gets the password and keys",
-                text("name", "the login name"),
-                text("passwd", "hash of the password, in the format of crypt(3)"),
-                texts("ssh_authorized_keys", "public keys that may log in as this user"),
-                remote(text("coreos_ssh_import_github", "GitHub user whose keys may log in")),
-                remote(texts("coreos_ssh_import_github_users", "GitHub users whose keys may log in")),
-                remote(text("coreos_ssh_import_url", "URL of keys that may log in")),
-                text("gecos", "the person's name"),
-                text("homedir", "home folder, else /home/NAME"),
-                flag("no_create_home", "creates no home folder"),
-                text("primary_group", "group of the user's files, else one of its own"),
-                texts("groups", "additional groups, which must exist"),
-                flag("no_user_group", "creates no group with the name of the user"),
+                "users to create; existing users only get the password and SSH keys",
+                text("name", "username"),
+                text("passwd", "password hash in crypt(3) format"),
+                texts("ssh_authorized_keys", "authorized SSH public keys for this user"),
+                remote(text("coreos_ssh_import_github", "GitHub user whose SSH keys to authorize")),
+                remote(texts("coreos_ssh_import_github_users", "GitHub users whose SSH keys to authorize")),
+                remote(text("coreos_ssh_import_url", "URL of SSH keys to authorize")),
+                text("gecos", "full name (GECOS field)"),
+                text("homedir", "home directory; defaults to /home/NAME"),
+                flag("no_create_home", "does not create the home directory"),
+                text("primary_group", "primary group; defaults to a new group for the user"),
+                texts("groups", "supplementary groups, which must exist"),
+                flag("no_user_group", "does not create a group named after the user"),
                 flag("system", "creates a system account"),
                 flag("no_log_init", "keeps the user out of lastlog and faillog"),
                 text("shell", "login shell"));
@@ -61,15 +61,15 @@ public final class Schema {
         return sections(
                 "write_files",
                 "files to write, in this order",
-                text("path", "path of the file; missing folders are created"),
-                text("content", "text of the file"),
+                text("path", "file path; missing parent directories are created"),
+                text("content", "file contents"),
                 pattern(
                         "permissions",
-                        "mode of the file, by default \"0644\"",
+                        "file mode; defaults to \"0644\"",
                         "0?[0-7]{3,4}",
                         "0?[0-7]{3,4}",
                         "three or four octal digits, such as \"0644\""),
-                text("owner", "owner of the file, USER or USER:GROUP, by default root"),
+                text("owner", "file owner, as USER or USER:GROUP; defaults to root"),
                 choice(
                         "encoding",
                         "encoding of content",
@@ -84,12 +84,12 @@ public final class Schema {
                 "writes /etc/oem-release, if id is set",
                 text("id", "short name of the platform"),
                 text("name", "display name of the platform"),
-                text("version_id", "version of its image"),
-                text("home_url", "its home page"),
+                text("version_id", "version of the platform image"),
+                text("home_url", "home page of the platform"),
                 text("bug_report_url", "URL for bug reports")));
         keys.add(section(
                 "update",
-                "how the system updates itself, /etc/coreos/update.conf",
+                "update settings, written to /etc/coreos/update.conf",
                 choice(
                         "reboot_strategy",
                         "when to reboot after an update",
@@ -101,21 +101,21 @@ public final class Schema {
                 "units",
                 "systemd units to write, enable, mask and start, in this order",
                 text("name", "full name, such as web.service; .network, .netdev and .link go to systemd-networkd"),
-                flag("mask", "replaces the unit by a link to /dev/null"),
-                flag("enable", "enables the unit, by its [Install] section"),
-                flag("runtime", "writes the unit below /run, for this boot only"),
-                text("content", "text of the unit file; omit it for an existing unit"),
+                flag("mask", "masks the unit by linking it to /dev/null"),
+                flag("enable", "enables the unit according to its [Install] section"),
+                flag("runtime", "writes the unit under /run, for this boot only"),
+                text("content", "unit file contents; omit for an existing unit"),
                 choice(
                         "command",
-                        "command for the unit, run after all files are written",
+                        "systemctl command to run after all files are written",
                         Arrays.stream(UnitCommand.values())
                                 .map(UnitCommand::toString)
                                 .toList()),
                 sections(
                         "drop_ins",
-                        "files that add to the unit; each needs both keys",
+                        "drop-in files for the unit; each needs name and content",
                         text("name", "file name, which ends in .conf"),
-                        text("content", "text of the file"))));
+                        text("content", "file contents"))));
         return KeyType.Section.of(keys);
     }
 

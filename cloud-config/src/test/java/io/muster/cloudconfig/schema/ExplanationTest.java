@@ -12,7 +12,7 @@ class ExplanationTest {
     void anOptionTellsItsTypeMeaningAndVariable() {
         assertEquals(new Answer.Known("""
                         coreos.etcd2.discovery: text
-                          URL of the cluster's discovery token, where the members find each other
+                          discovery URL, including the token, to bootstrap the cluster
                           becomes ETCD_DISCOVERY in /run/systemd/system/etcd2.service.d/20-cloudinit.conf
                         """), Explanation.of("coreos.etcd2.discovery"));
     }
@@ -22,7 +22,7 @@ class ExplanationTest {
         Answer.Known units = (Answer.Known) Explanation.of("coreos.units[0]");
 
         assertTrue(units.text().startsWith("coreos.units: a list of sections\n"), units.text());
-        assertTrue(units.text().contains("\n  drop_ins                          files that add"), units.text());
+        assertTrue(units.text().contains("\n  drop_ins                          drop-in files "), units.text());
         assertTrue(Explanation.overview().contains("\n  write_files   "), Explanation.overview());
     }
 

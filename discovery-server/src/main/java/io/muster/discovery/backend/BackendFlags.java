@@ -42,24 +42,21 @@ public final class BackendFlags {
     /// Adds the flags to a command line.
     public static void addTo(CommandSpec spec) {
         spec.addOption(FlagReader.option(
-                "URL[,URL]", "members of the etcd that stores the tokens (default: an embedded keyspace)", "-e", ETCD));
-        spec.addOption(FlagReader.option("FILE", "PEM authorities that sign its certificate", ETCD_CA_FILE));
-        spec.addOption(FlagReader.option("FILE", "PEM client certificate for it", ETCD_CERT_FILE));
-        spec.addOption(FlagReader.option("FILE", "PEM private key of that certificate", ETCD_KEY_FILE));
-        spec.addOption(
-                FlagReader.option("DIR", "directory of the embedded keyspace (default discovery.data)", DATA_DIR));
+                "URL[,URL]", "endpoints of an external etcd for tokens (default the embedded store)", "-e", ETCD));
+        spec.addOption(FlagReader.option("FILE", "PEM CA bundle that verifies the external etcd", ETCD_CA_FILE));
+        spec.addOption(FlagReader.option("FILE", "PEM client certificate for the external etcd", ETCD_CERT_FILE));
+        spec.addOption(FlagReader.option("FILE", "PEM private key for --etcd-cert-file", ETCD_KEY_FILE));
+        spec.addOption(FlagReader.option("DIR", "embedded store's data directory (default discovery.data)", DATA_DIR));
         spec.addOption(FlagReader.option(
-                "NAME=URL[,...]", "all servers that replicate the tokens, by name and peer URL", INITIAL_CLUSTER));
-        spec.addOption(FlagReader.option("NAME", "name of this server among them", NAME));
+                "NAME=URL[,...]", "all replicas of the embedded store, by name and peer URL", INITIAL_CLUSTER));
+        spec.addOption(FlagReader.option("NAME", "name of this server in --initial-cluster", NAME));
         spec.addOption(FlagReader.option(
-                "URL[,URL]", "listen URLs for the other servers (default: its own peer URL)", LISTEN_PEER_URLS));
-        spec.addOption(FlagReader.option(
-                "FILE", "PEM certificate for the other servers, for peer URLs with https://", PEER_CERT_FILE));
-        spec.addOption(FlagReader.option("FILE", "PEM private key of that certificate", PEER_KEY_FILE));
-        spec.addOption(FlagReader.option(
-                "FILE", "PEM authorities that sign the other servers' certificates", PEER_TRUSTED_CA_FILE));
+                "URL[,URL]", "URLs to listen on for peer traffic (default this server's peer URL)", LISTEN_PEER_URLS));
+        spec.addOption(FlagReader.option("FILE", "PEM certificate for https:// peer URLs", PEER_CERT_FILE));
+        spec.addOption(FlagReader.option("FILE", "PEM private key for --peer-cert-file", PEER_KEY_FILE));
+        spec.addOption(FlagReader.option("FILE", "PEM CA bundle that verifies peers", PEER_TRUSTED_CA_FILE));
         spec.addOption(OptionSpec.builder(PEER_CLIENT_CERT_AUTH)
-                .description("reject servers without such a certificate")
+                .description("require and verify peer client certificates")
                 .build());
     }
 

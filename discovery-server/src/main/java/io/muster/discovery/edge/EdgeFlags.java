@@ -40,58 +40,57 @@ public final class EdgeFlags {
     /// Adds the flags to a command line.
     public static void addTo(CommandSpec spec) {
         spec.addOption(FlagReader.option(
-                "ADDRESS,...", "listen addresses, host:port (default :8087); https:// before one for TLS", "-a", ADDR));
+                "ADDRESS,...", "host:port to listen on; prefix with https:// for TLS (default :8087)", "-a", ADDR));
         spec.addOption(FlagReader.option(
-                "FILE", "PEM certificate with its chain; addresses without http:// then speak TLS", CERT_FILE));
+                "FILE", "PEM server certificate chain; enables TLS on addresses without http://", CERT_FILE));
         spec.addOption(FlagReader.option(
-                "FILE", "PEM private key of the certificate; both are reloaded when they change", KEY_FILE));
-        spec.addOption(
-                FlagReader.option("FILE", "PEM authorities that may sign clients' certificates", TRUSTED_CA_FILE));
+                "FILE", "PEM private key for --cert-file; both files are reloaded on change", KEY_FILE));
+        spec.addOption(FlagReader.option("FILE", "PEM CA bundle that verifies client certificates", TRUSTED_CA_FILE));
         spec.addOption(OptionSpec.builder(CLIENT_CERT_AUTH)
-                .description("reject TLS clients without such a certificate")
+                .description("require and verify client certificates on TLS connections")
                 .build());
         spec.addOption(FlagReader.option(
                 "ADDRESS,...",
-                "trusted proxies, such as 10.0.0.1 or 10.0.0.0/8, with Forwarded or X-Forwarded-* headers",
+                "proxies whose Forwarded and X-Forwarded-* headers are trusted, such as 10.0.0.1 or 10.0.0.0/8",
                 TRUSTED_PROXIES));
         spec.addOption(FlagReader.option(
                 "N",
-                "largest request body (default " + RequestLimits.DEFAULT.requestBytes() + "; 0 for no limit)",
+                "maximum request body size (default " + RequestLimits.DEFAULT.requestBytes() + "; 0 for no limit)",
                 MAX_REQUEST_BYTES));
         spec.addOption(FlagReader.option(
                 "N",
-                "requests per second from one address, with bursts of ten times that (default "
+                "requests per second per client IP, with a burst of ten times that (default "
                         + RequestLimits.DEFAULT.requestsPerSecond() + "; 0 for no limit)",
                 RATE_LIMIT));
         spec.addOption(FlagReader.option(
                 "N",
-                "open requests and watches of one address (default " + RequestLimits.DEFAULT.openRequests()
+                "maximum open requests and watches per client IP (default " + RequestLimits.DEFAULT.openRequests()
                         + "; 0 for no limit)",
                 MAX_OPEN_REQUESTS));
         spec.addOption(FlagReader.option(
                 "N",
-                "new tokens an hour for one address (default " + RequestLimits.DEFAULT.newTokens()
+                "maximum new tokens per hour per client IP (default " + RequestLimits.DEFAULT.newTokens()
                         + "; 0 for no limit)",
                 MAX_NEW_TOKENS));
         spec.addOption(FlagReader.option(
                 "N",
-                "open connections; more get status 503 and are closed (default "
+                "maximum open connections; excess ones get 503 and are closed (default "
                         + ConnectionLimits.DEFAULT.connections() + ")",
                 MAX_CONNECTIONS));
         spec.addOption(FlagReader.option(
                 "N",
-                "open connections of one address (default half of all; 0 for no limit)",
+                "maximum open connections per client IP (default half of the total; 0 for no limit)",
                 MAX_CONNECTIONS_PER_ADDRESS));
         spec.addOption(FlagReader.option(
                 "N",
-                "largest head of a request (default " + ConnectionLimits.DEFAULT.headerBytes() + ")",
+                "maximum size of request headers (default " + ConnectionLimits.DEFAULT.headerBytes() + ")",
                 MAX_HEADER_BYTES));
         spec.addOption(FlagReader.option(
                 "N",
-                "milliseconds after which a slow client is disconnected (default "
+                "timeout for slow clients in milliseconds (default "
                         + ConnectionLimits.DEFAULT.patience().toMillis() + ")",
                 CLIENT_TIMEOUT));
-        spec.addOption(FlagReader.option("FORMAT", "common (default), json or off", ACCESS_LOG));
+        spec.addOption(FlagReader.option("FORMAT", "common, json or off (default common)", ACCESS_LOG));
     }
 
     /// The configuration from all these flags.

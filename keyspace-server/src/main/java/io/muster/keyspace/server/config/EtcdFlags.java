@@ -38,32 +38,32 @@ public final class EtcdFlags {
 
     private static List<Flag> member() {
         return List.of(
-                obeyed("name", TEXT, "default", "human-readable name of this member"),
-                obeyed("data-dir", TEXT, "", "data directory of the member; default ${name}.etcd"),
-                obeyed("wal-dir", TEXT, "", "separate directory for the log"),
-                obeyed("snapshot-count", COUNT, "10000", "committed entries between two snapshots"),
-                obeyed("heartbeat-interval", COUNT, "100", "milliseconds between two heartbeats"),
-                obeyed("election-timeout", COUNT, "1000", "milliseconds without a leader before an election"),
-                obeyed("listen-peer-urls", URLS, "http://localhost:2380,http://localhost:7001", "for members"),
-                obeyed("listen-client-urls", URLS, "http://localhost:2379,http://localhost:4001", "for clients"),
-                obeyed("listen-metrics-urls", URLS, "", "of 3.4: also for /metrics and probes, and nothing else"),
-                obeyed("max-snapshots", COUNT, "5", "snapshot files to keep, at least 2; 0 for all"),
-                obeyed("max-wals", COUNT, "5", "log files to keep, more if they are needed; 0 for all"),
+                obeyed("name", TEXT, "default", "name of this member"),
+                obeyed("data-dir", TEXT, "", "data directory (default ${name}.etcd)"),
+                obeyed("wal-dir", TEXT, "", "dedicated directory for the write-ahead log (WAL)"),
+                obeyed("snapshot-count", COUNT, "10000", "committed entries that trigger a snapshot"),
+                obeyed("heartbeat-interval", COUNT, "100", "heartbeat interval in milliseconds"),
+                obeyed("election-timeout", COUNT, "1000", "election timeout in milliseconds"),
+                obeyed("listen-peer-urls", URLS, "http://localhost:2380,http://localhost:7001", "peer listen URLs"),
+                obeyed("listen-client-urls", URLS, "http://localhost:2379,http://localhost:4001", "client listen URLs"),
+                obeyed("listen-metrics-urls", URLS, "", "additional URLs for metrics and health checks (etcd 3.4)"),
+                obeyed("max-snapshots", COUNT, "5", "snapshot files to retain, at least 2; 0 retains all"),
+                obeyed("max-wals", COUNT, "5", "WAL files to retain, or more if still needed; 0 retains all"),
                 obeyed(
                         "min-free-bytes",
                         COUNT,
                         "0",
-                        "free space below which writes are rejected; 0: size of the next files"),
-                obeyed("cors", TEXT, "", "permitted origins of web pages, separated by commas"),
-                obeyed("host-whitelist", TEXT, "", "host names that clients may use for this server; * for any"),
-                obeyed("watch-history", COUNT, "1000", "past events that a watch can start from"),
-                obeyed("max-request-bytes", COUNT, "0", "largest request body; 0: 16 MiB, less with a small heap"),
-                obeyed("max-header-bytes", COUNT, "1048576", "largest head of a request"),
-                obeyed("max-body-bytes", COUNT, "0", "all request bodies together; 0: 1/16 of the heap"),
-                obeyed("max-connections", COUNT, "20000", "client connections; more get status 503 and are closed"),
-                obeyed("max-watches", COUNT, "20000", "waiting watches; more get status 503"),
-                obeyed("max-pending-writes", COUNT, "10000", "waiting writes; more get status 503"),
-                obeyed("client-timeout", COUNT, "30000", "milliseconds until a slow client is disconnected"));
+                        "reject writes below this much free disk space; 0 reserves enough for the next files"),
+                obeyed("cors", TEXT, "", "comma-separated origins allowed by CORS"),
+                obeyed("host-whitelist", TEXT, "", "hostnames accepted in the Host header; * accepts any"),
+                obeyed("watch-history", COUNT, "1000", "number of past events retained for watches"),
+                obeyed("max-request-bytes", COUNT, "0", "maximum request body; 0 means 16 MiB, less on a small heap"),
+                obeyed("max-header-bytes", COUNT, "1048576", "maximum size of request headers"),
+                obeyed("max-body-bytes", COUNT, "0", "maximum total of all request bodies; 0 means 1/16 of the heap"),
+                obeyed("max-connections", COUNT, "20000", "maximum client connections; others get 503 and are closed"),
+                obeyed("max-watches", COUNT, "20000", "maximum open watches; excess requests get 503"),
+                obeyed("max-pending-writes", COUNT, "10000", "maximum pending writes; excess requests get 503"),
+                obeyed("client-timeout", COUNT, "30000", "timeout for slow clients in milliseconds"));
     }
 
     private static List<Flag> clustering() {
@@ -72,83 +72,75 @@ public final class EtcdFlags {
                         "initial-advertise-peer-urls",
                         URLS,
                         "http://localhost:2380,http://localhost:7001",
-                        "addresses that other members use for this one"),
-                obeyed("initial-cluster", TEXT, "", "founders as name=peer-url,...; default this member alone"),
+                        "peer URLs to advertise to the other members"),
+                obeyed("initial-cluster", TEXT, "", "initial members as name=peer-url,... (default: this member only)"),
                 obeyed("initial-cluster-state", new Kind.Choice(List.of("new", "existing")), "new", "new or existing"),
-                obeyed("initial-cluster-token", TEXT, "etcd-cluster", "sets this cluster apart from others"),
+                obeyed("initial-cluster-token", TEXT, "etcd-cluster", "unique cluster token used at bootstrap"),
                 obeyed(
                         "advertise-client-urls",
                         URLS,
                         "http://localhost:2379,http://localhost:4001",
-                        "addresses that clients use for this member"),
-                obeyed("discovery", TEXT, "", "discovery URL, including its token, for a new cluster"),
+                        "client URLs to advertise"),
+                obeyed("discovery", TEXT, "", "discovery URL, including the token, to bootstrap a new cluster"),
                 obeyed(
                         "discovery-fallback",
                         new Kind.Choice(List.of("exit", "proxy")),
                         "proxy",
-                        "when the cluster is full"),
+                        "behavior when the cluster is already full: exit or proxy"),
                 obeyed("discovery-proxy", TEXT, "", "HTTP proxy for requests to the discovery service"),
-                obeyed("discovery-srv", TEXT, "", "domain whose SRV records name the founders"),
-                obeyed(
-                        "strict-reconfig-check",
-                        SWITCH,
-                        "false",
-                        "reject membership changes that would lose the quorum"),
-                obeyed("force-new-cluster", SWITCH, "false", "start a new cluster of one member from this data"));
+                obeyed("discovery-srv", TEXT, "", "DNS domain whose SRV records list the initial members"),
+                obeyed("strict-reconfig-check", SWITCH, "false", "reject reconfigurations that would lose quorum"),
+                obeyed("force-new-cluster", SWITCH, "false", "start a new single-member cluster from existing data"));
     }
 
     private static List<Flag> discovery() {
         return List.of(
-                obeyed("discovery-token", TEXT, "", "of 3.6: token in an etcd where the founders register"),
-                obeyed("discovery-endpoints", TEXT, "", "members of that etcd, with the v3 API, separated by commas"),
-                obeyed("discovery-dial-timeout", TIMESPAN, "2s", "time to connect to it"),
-                obeyed("discovery-request-timeout", TIMESPAN, "5s", "time for each of its answers"),
-                obeyed("discovery-keepalive-time", TIMESPAN, "2s", "silence before a ping, at least 10s"),
-                obeyed("discovery-keepalive-timeout", TIMESPAN, "6s", "time for the answer to a ping"),
-                obeyed("discovery-insecure-transport", SWITCH, "true", "no TLS for endpoints without a scheme"),
-                obeyed("discovery-insecure-skip-tls-verify", SWITCH, "false", "accept any certificate of it"),
-                obeyed("discovery-cert", TEXT, "", "client certificate for it"),
-                obeyed("discovery-key", TEXT, "", "key of that certificate"),
-                obeyed("discovery-cacert", TEXT, "", "authorities that may sign its certificate"),
-                obeyed("discovery-user", new Kind.Secret(), "", "user there, as name or name:password"),
-                obeyed("discovery-password", new Kind.Secret(), "", "password of that user"));
+                obeyed("discovery-token", TEXT, "", "v3 discovery token to bootstrap a new cluster (etcd 3.6)"),
+                obeyed("discovery-endpoints", TEXT, "", "comma-separated gRPC endpoints of the v3 discovery service"),
+                obeyed("discovery-dial-timeout", TIMESPAN, "2s", "v3 discovery dial timeout"),
+                obeyed("discovery-request-timeout", TIMESPAN, "5s", "v3 discovery request timeout"),
+                obeyed("discovery-keepalive-time", TIMESPAN, "2s", "keepalive interval; values below 10s mean 10s"),
+                obeyed("discovery-keepalive-timeout", TIMESPAN, "6s", "keepalive timeout"),
+                obeyed("discovery-insecure-transport", SWITCH, "true", "disable TLS for endpoints without a scheme"),
+                obeyed("discovery-insecure-skip-tls-verify", SWITCH, "false", "skip server certificate verification"),
+                obeyed("discovery-cert", TEXT, "", "TLS client certificate for v3 discovery"),
+                obeyed("discovery-key", TEXT, "", "private key for --discovery-cert"),
+                obeyed("discovery-cacert", TEXT, "", "CA bundle that verifies the v3 discovery service"),
+                obeyed("discovery-user", new Kind.Secret(), "", "v3 discovery user, as name or name:password"),
+                obeyed("discovery-password", new Kind.Secret(), "", "password for --discovery-user"));
     }
 
     private static List<Flag> proxy() {
         return List.of(
-                obeyed("proxy", new Kind.Choice(List.of("off", "readonly", "on")), "off", "off, readonly or on"),
-                obeyed("proxy-failure-wait", COUNT, "5000", "milliseconds to avoid an endpoint after a failure"),
-                obeyed("proxy-refresh-interval", COUNT, "30000", "milliseconds between two requests for the members"),
-                obeyed("proxy-dial-timeout", COUNT, "1000", "milliseconds to connect"),
-                obeyed("proxy-write-timeout", COUNT, "5000", "milliseconds to write"),
-                obeyed("proxy-read-timeout", COUNT, "0", "milliseconds to read, 0 for no limit"));
+                obeyed("proxy", new Kind.Choice(List.of("off", "readonly", "on")), "off", "mode: off, readonly or on"),
+                obeyed("proxy-failure-wait", COUNT, "5000", "milliseconds before retrying a failed endpoint"),
+                obeyed("proxy-refresh-interval", COUNT, "30000", "endpoint refresh interval in milliseconds"),
+                obeyed("proxy-dial-timeout", COUNT, "1000", "dial timeout in milliseconds"),
+                obeyed("proxy-write-timeout", COUNT, "5000", "write timeout in milliseconds"),
+                obeyed("proxy-read-timeout", COUNT, "0", "read timeout in milliseconds; 0 disables it"));
     }
 
     private static List<Flag> security() {
         return List.of(
-                obeyed("ca-file", TEXT, "", "deprecated: trusted-ca-file with client-cert-auth"),
-                obeyed("cert-file", TEXT, "", "server certificate for clients"),
-                obeyed("key-file", TEXT, "", "key of that certificate"),
-                obeyed("client-cert-auth", SWITCH, "false", "require a certificate from clients"),
-                obeyed("trusted-ca-file", TEXT, "", "authorities that may sign client certificates"),
-                obeyed("auto-tls", SWITCH, "false", "of 3.4: use a self-signed certificate, for trials"),
-                obeyed("peer-ca-file", TEXT, "", "deprecated: peer-trusted-ca-file with peer-client-cert-auth"),
-                obeyed("peer-cert-file", TEXT, "", "certificate for connections between members"),
-                obeyed("peer-key-file", TEXT, "", "key of that certificate"),
-                obeyed("peer-client-cert-auth", SWITCH, "false", "require a certificate from members"),
-                obeyed("peer-trusted-ca-file", TEXT, "", "authorities that may sign member certificates"),
-                obeyed(
-                        "peer-auto-tls",
-                        SWITCH,
-                        "false",
-                        "of 3.4: the same between members, which then accept any certificate"));
+                obeyed("ca-file", TEXT, "", "deprecated: use --trusted-ca-file with --client-cert-auth"),
+                obeyed("cert-file", TEXT, "", "TLS server certificate for client connections"),
+                obeyed("key-file", TEXT, "", "private key for --cert-file"),
+                obeyed("client-cert-auth", SWITCH, "false", "require and verify client certificates"),
+                obeyed("trusted-ca-file", TEXT, "", "CA bundle that verifies client certificates"),
+                obeyed("auto-tls", SWITCH, "false", "use a self-signed server certificate, for testing (etcd 3.4)"),
+                obeyed("peer-ca-file", TEXT, "", "deprecated: use --peer-trusted-ca-file with --peer-client-cert-auth"),
+                obeyed("peer-cert-file", TEXT, "", "TLS certificate for peer connections"),
+                obeyed("peer-key-file", TEXT, "", "private key for --peer-cert-file"),
+                obeyed("peer-client-cert-auth", SWITCH, "false", "require and verify peer client certificates"),
+                obeyed("peer-trusted-ca-file", TEXT, "", "CA bundle that verifies peer certificates"),
+                obeyed("peer-auto-tls", SWITCH, "false", "use self-signed, unverified peer certificates (etcd 3.4)"));
     }
 
     private static List<Flag> logging() {
         return List.of(
-                obeyed("debug", SWITCH, "false", "log everything"),
-                obeyed("log-package-levels", TEXT, "", "levels of single packages, such as etcdserver=WARNING"),
-                obeyed("logger", TEXT, "", "of 3.4: zap for a log of JSON objects"));
+                obeyed("debug", SWITCH, "false", "enable debug logging"),
+                obeyed("log-package-levels", TEXT, "", "per-package log levels, such as etcdserver=WARNING"),
+                obeyed("logger", TEXT, "", "set to zap for structured JSON logs (etcd 3.4)"));
     }
 
     private static List<Flag> others() {
@@ -157,33 +149,25 @@ public final class EtcdFlags {
                         "compat",
                         new Kind.Choice(Dialect.words()),
                         "2.3",
-                        "behave like etcd 0.4, 2.3 or 3.4 where they differ"),
+                        "etcd version to emulate where behavior differs: 0.4, 2.3 or 3.4"),
                 obeyed("version", SWITCH, "false", "print the version and exit"),
-                accepted("enable-v2", SWITCH, "true", "of 3.4; this API is always on"),
-                obeyed(
-                        "fleet-lock",
-                        SWITCH,
-                        "false",
-                        "serve the reboot lock to Zincati and others that speak FleetLock"),
-                obeyed("no-ui", SWITCH, "false", "show no pages to browsers"),
-                obeyed("enable-pprof", SWITCH, "false", "serve profiles of the process below /debug/pprof"),
-                unused("experimental-v3demo", SWITCH, "false", "preview of the etcd 3 API"),
-                unused("experimental-gRPC-addr", TEXT, "127.0.0.1:2378", "address of that API"),
-                unused("experimental-auto-compaction-retention", COUNT, "0", "hours between compactions of that API"));
+                accepted("enable-v2", SWITCH, "true", "accepted for compatibility; the v2 API is always on (etcd 3.4)"),
+                obeyed("fleet-lock", SWITCH, "false", "serve the reboot lock to FleetLock clients such as Zincati"),
+                obeyed("no-ui", SWITCH, "false", "disable the web console"),
+                obeyed("enable-pprof", SWITCH, "false", "serve runtime profiles at /debug/pprof"),
+                unused("experimental-v3demo", SWITCH, "false", "enable etcd 2.3's preview of the v3 API"),
+                unused("experimental-gRPC-addr", TEXT, "127.0.0.1:2378", "listen address of the v3 preview"),
+                unused("experimental-auto-compaction-retention", COUNT, "0", "hours between v3 preview compactions"));
     }
 
     private static List<Flag> bygone() {
         List<Flag> spoken = List.of(
-                obeyed("addr", ADDRESS, "", "of 0.4: host:port for advertise-client-urls"),
-                obeyed("bind-addr", ADDRESS, "", "of 0.4: host:port for listen-client-urls"),
-                obeyed("peer-addr", ADDRESS, "", "of 0.4: host:port for initial-advertise-peer-urls"),
-                obeyed("peer-bind-addr", ADDRESS, "", "of 0.4: host:port for listen-peer-urls"),
-                obeyed("peers", new Kind.Refused(false, PEERS_REMEDY), "", "of 0.4: rejected without --compat=0.4"),
-                obeyed(
-                        "peers-file",
-                        new Kind.Refused(false, PEERS_REMEDY),
-                        "",
-                        "of 0.4: rejected without --compat=0.4"));
+                obeyed("addr", ADDRESS, "", "etcd 0.4 form of --advertise-client-urls, as host:port"),
+                obeyed("bind-addr", ADDRESS, "", "etcd 0.4 form of --listen-client-urls, as host:port"),
+                obeyed("peer-addr", ADDRESS, "", "etcd 0.4 form of --initial-advertise-peer-urls, as host:port"),
+                obeyed("peer-bind-addr", ADDRESS, "", "etcd 0.4 form of --listen-peer-urls, as host:port"),
+                obeyed("peers", new Kind.Refused(false, PEERS_REMEDY), "", "rejected without --compat=0.4"),
+                obeyed("peers-file", new Kind.Refused(false, PEERS_REMEDY), "", "rejected without --compat=0.4"));
         Stream<Flag> passedOver = Stream.of(
                         "cluster-active-size",
                         "cluster-remove-delay",
@@ -198,7 +182,7 @@ public final class EtcdFlags {
                         "snapshot",
                         "v",
                         "vv")
-                .map(name -> unused(name, new Kind.Bygone(), "", "of 0.4: ignored without --compat=0.4"));
+                .map(name -> unused(name, new Kind.Bygone(), "", "ignored without --compat=0.4"));
         return Stream.concat(spoken.stream(), passedOver).toList();
     }
 

@@ -17,7 +17,7 @@ final class Usage {
             """;
 
     private static final String HEAD = """
-            One dash or two; every --some-flag may also be given as ETCD_SOME_FLAG.
+            Flags take one or two dashes. Each --some-flag can also be set with the environment variable ETCD_SOME_FLAG.
 
             """;
 
