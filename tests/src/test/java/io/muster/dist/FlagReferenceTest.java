@@ -1,0 +1,12 @@
+package io.muster.dist;
+
+import io.muster.keyspace.fixture.Golden;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+
+class FlagReferenceTest {
+    @Test
+    void flagReferenceIsUpToDate() throws Exception {
+        Golden.check(Path.of("../docs/flags.md"), FlagReference.markdown());
+    }
+}
