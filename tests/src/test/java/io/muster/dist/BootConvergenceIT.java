@@ -3,17 +3,18 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Unit order, options after a reboot and `node-agent status`, on real systemd.
+@Tag("system")
 class BootConvergenceIT extends OnSystemdMachines {
     private static final String USER_DATA = "/var/lib/coreos-install/user_data";
 
     @Test
-    void orderAndOptionsHoldAtEveryBoot() throws IOException {
+    void orderAndOptionsHoldAtEveryBoot() {
         Container machine = machines.boot(
                 1,
                 Map.of(
@@ -75,7 +76,7 @@ class BootConvergenceIT extends OnSystemdMachines {
     }
 
     @Test
-    void unitsThatWaitForTheBootDoNotDeadlock() throws IOException {
+    void unitsThatWaitForTheBootDoNotDeadlock() {
         Container machine = machines.boot(
                 2,
                 Map.of(
@@ -97,7 +98,7 @@ class BootConvergenceIT extends OnSystemdMachines {
     }
 
     @Test
-    void statusFollowsTheMachine() throws IOException {
+    void statusFollowsTheMachine() {
         Container machine = machines.boot(3, Map.of("/srv/units", """
                 #cloud-config
                 coreos:
@@ -126,7 +127,7 @@ class BootConvergenceIT extends OnSystemdMachines {
         crashedAndDisabledUnitsAreNoSuccess(machine);
     }
 
-    private static void crashedAndDisabledUnitsAreNoSuccess(Container machine) throws IOException {
+    private static void crashedAndDisabledUnitsAreNoSuccess(Container machine) {
         String document = """
                 #cloud-config
                 coreos:
@@ -152,7 +153,7 @@ class BootConvergenceIT extends OnSystemdMachines {
         assertStatus(machine, 1, "app.service is not enabled");
     }
 
-    private static void scriptsRunInOrderAndKeysAreImported(Container machine) throws IOException {
+    private static void scriptsRunInOrderAndKeysAreImported(Container machine) {
         machine.write(Map.of(
                 "/srv/keys", "HTTP/1.0 200 OK\r\n\r\n[{\"key\": \"ssh-rsa AAAA imported\"}]", "/srv/message", """
                 Content-Type: multipart/mixed; boundary=cut

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Stock machines with the real cloud-init form a cluster from the shipped example.
+@Tag("system")
 class CloudInitIT extends OnSystemdMachines {
     private static final String FOR_CLOUD_INIT = """
             write_files:
@@ -38,14 +40,17 @@ class CloudInitIT extends OnSystemdMachines {
         String template =
                 "## template: jinja\n" + example.replace("  etcd2:\n", "  etcd2:\n    name: {{ v1.instance_id }}\n");
 
-        Container plain = machines.bootWithoutPackage(1, machines.noCloudSeed(1, example));
-        Container withDrive = machines.bootWithoutPackage(2, driveForBoth(2, example + FOR_CLOUD_INIT));
-        Container preinstalled = machines.boot(3, machines.noCloudSeed(3, template));
-        List<Container> members = List.of(plain, withDrive, preinstalled);
+        List<Container> members = SystemdMachines.bootAll(3, number -> switch (number) {
+            case 1 -> machines.bootWithoutPackage(1, machines.noCloudSeed(1, example));
+            case 2 -> machines.bootWithoutPackage(2, driveForBoth(2, example + FOR_CLOUD_INIT));
+            default -> machines.boot(3, machines.noCloudSeed(3, template));
+        });
+        Container plain = members.get(0);
+        Container withDrive = members.get(1);
         RebootCheck.awaitCluster(members);
 
         assertEquals("configdrive", withDrive.shell("cloud-id"));
-        String list = plain.shell("etcdctl member list");
+        String list = plain.shell(RebootCheck.ETCDCTL + " member list");
         assertTrue(list.contains("peerURLs=http://" + machines.address(2) + ":2380"), list);
         assertTrue(list.contains("name=i-3 peerURLs=http://" + machines.address(3) + ":2380"), list);
         assertEquals(
@@ -59,10 +64,10 @@ class CloudInitIT extends OnSystemdMachines {
         assertEquals("edited", withDrive.shell("cat /etc/app.conf"));
     }
 
-    private String servePackage() throws IOException {
+    private String servePackage() {
         Container server = machines.discovery();
-        docker.run("cp", Packed.once().debian().toString(), server.name() + ":/srv/muster.deb");
-        docker.run("exec", "--detach", server.name(), "python3", "-m", "http.server", "--directory", "/srv", "8000");
+        server.copy(Packed.once().debian(), "/srv/muster.deb");
+        server.spawn("python3 -m http.server --directory /srv 8000");
         server.await("curl -s http://127.0.0.1:8000/", page -> page.contains("muster.deb"));
         return "http://" + machines.address(0) + ":8000";
     }

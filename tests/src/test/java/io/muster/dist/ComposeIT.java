@@ -6,6 +6,7 @@ import io.muster.bench.Image;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,18 +15,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The README's compose example, used from the host. Only the project name, image name and host ports differ, so that
 /// the test cannot touch a developer's own cluster.
+@Tag("system")
 class ComposeIT {
-    private static final Duration LIMIT = Duration.ofMinutes(4);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final Path SOURCES =
             Path.of(System.getProperty("muster.sources", "..")).toAbsolutePath();
 
     private final int port = Ports.free(4);
-    private final String project = "muster-compose-test-" + port;
+    private final String project = "muster-compose-test-" + ProcessHandle.current().pid() + "-" + port;
     private final Map<String, String> environment = new HashMap<>();
 
     @TempDir
@@ -33,23 +36,15 @@ class ComposeIT {
 
     @Test
     void clientsOnTheHostUseTheCluster() throws IOException {
-        try (DockerEngine docker = DockerEngine.start(directory)) {
-            String compose = docker.attempt(List.of("compose", "version")).exitCode() == 0
-                    ? "docker compose"
-                    : Tool.require("docker-compose", "docker-compose").toString();
-            prepare(docker);
-            succeed("sh '%s' '%s' %s"
-                    .formatted(
-                            SOURCES.resolve("dist/container.sh"),
-                            Image.current().home(),
-                            project));
-            try {
-                succeed(compose + " up -d");
-                useCluster(compose);
-            } finally {
-                shell(compose + " down --volumes --timeout 1");
-                docker.attempt(List.of("image", "rm", project));
-            }
+        prepare(DockerImages.container("container", Image.current().home()));
+        String compose = shell("docker compose version").exitCode() == 0
+                ? "docker compose"
+                : Prerequisites.program("docker-compose", "docker-compose").toString();
+        try {
+            succeed(compose + " up -d");
+            useCluster(compose);
+        } finally {
+            shell(compose + " down --volumes --timeout 1");
         }
     }
 
@@ -69,17 +64,16 @@ class ComposeIT {
         await("locksmithctl lock worker 2>&1 && locksmithctl unlock worker", "member core-03 of the keyspace is down");
     }
 
-    private void prepare(DockerEngine docker) throws IOException {
+    private void prepare(String image) throws IOException {
         String file = Files.readString(SOURCES.resolve("dist/container/compose.yaml"))
                 // Debian 12's Compose 1.29 does not know this key.
-                .replace("\nname: muster\n", "\n")
-                .replace("muster:latest", project);
+                .replace("\nname: muster\n", "\n");
         file = Pattern.compile("2379([1-3])")
                 .matcher(file)
                 .replaceAll(match -> String.valueOf(port + Integer.parseInt(match.group(1))));
-        Files.writeString(
-                directory.resolve("compose.yaml"), file.replace("127.0.0.1:2379:", "127.0.0.1:" + port + ":"));
-        environment.putAll(docker.environment());
+        file = file.replace("127.0.0.1:2379:", "127.0.0.1:" + port + ":").replace("muster:latest", image);
+        Files.writeString(directory.resolve("compose.yaml"), file);
+        environment.putAll(DockerEngine.environment());
         environment.put("COMPOSE_PROJECT_NAME", project);
         environment.put("COMPOSE_FILE", "compose.yaml");
         environment.put("PATH", Image.current().home().resolve("bin") + ":" + System.getenv("PATH"));
@@ -88,8 +82,7 @@ class ComposeIT {
     }
 
     private void await(String line, String expected) {
-        Eventually.await(
-                line, LIMIT, () -> shell(line), result -> result.output().contains(expected));
+        SlowPoll.await(line, () -> shell(line), result -> result.output().contains(expected));
     }
 
     private void succeed(String line) {

@@ -4,13 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The Debian package on a small Debian with systemd.
-class DebianPackageIT extends OnStockDebian {
+@Tag("system")
+class DebianPackageIT extends OnSystemdMachines {
     private static final String MEMBER = "http://127.0.0.1:2379/health";
 
     /// All that there is, but for what a running system keeps for itself, and for /opt, which dpkg takes along when
@@ -32,31 +36,36 @@ class DebianPackageIT extends OnStockDebian {
                   command: start
             """;
 
+    private Container machine;
+
     @BeforeEach
-    void copyPackage() throws IOException {
-        copy(Packed.once().debian(), "/tmp/muster.deb");
+    void boot() {
+        Path muster = Packed.once().debian();
+        machine = machines.bootStock();
+        machine.copy(muster, "/tmp/muster.deb");
     }
 
     /// Boots three times into a member that keeps what was written, and goes without a trace.
     @Test
-    void thePackageIsInstalledBootedThreeTimesAndPurged() throws IOException {
+    void thePackageIsInstalledBootedThreeTimesAndPurged() {
         String before = machine.shell(FILES);
         machine.shell("mkdir /var/lib/coreos-install && dpkg --install /tmp/muster.deb >/dev/null");
         assertEquals(
                 "",
                 machine.exec("systemd-analyze", "verify", "etcd.service", "etcd2.service", "discovery-server.socket")
                         .errors());
-        Path userData = Files.writeString(directory.resolve("user-data"), USER_DATA);
-        docker.run("cp", userData.toString(), machine.name() + ":/tmp/user-data");
+        machine.write(Map.of("/tmp/user-data", USER_DATA));
         // where a tool puts it on a machine that runs already
         machine.shell("mv /tmp/user-data /var/lib/coreos-install/user_data");
+        awaitHealth(MEMBER);
         etcdctl("set /booted 0", "0");
 
         for (int boot = 1; boot <= 3; boot++) {
-            docker.run("restart", machine.name());
+            machines.reboot(List.of(machine));
+            awaitHealth(MEMBER);
             etcdctl("get /booted", String.valueOf(boot - 1));
             etcdctl("set /booted " + boot, String.valueOf(boot));
-            assertEquals("applied", machine.shell("node-agent status | cut -d' ' -f1 | head -n 1"));
+            assertEquals("applied", machine.shell("node-agent status --wait | cut -d' ' -f1 | head -n 1"));
         }
         assertEquals("active", machine.shell("systemctl is-active node-agent.service"));
         assertEquals("etcd", machine.shell("stat -c %U /var/lib/etcd2"));
@@ -71,8 +80,8 @@ class DebianPackageIT extends OnStockDebian {
 
     /// Each takes the other's place, and what is left of the other is purged later.
     @Test
-    void debiansEtcdAndThePackageKeepTheirHandsOffEachOther() throws IOException {
-        docker.run("cp", download("etcd-server").toString(), machine.name() + ":/tmp/etcd-server.deb");
+    void debiansEtcdAndThePackageKeepTheirHandsOffEachOther(@TempDir Path directory) throws IOException {
+        machine.copy(Packed.download("etcd-server", directory), "/tmp/etcd-server.deb");
         machine.shell("dpkg --install /tmp/etcd-server.deb");
         awaitHealth(MEMBER);
 

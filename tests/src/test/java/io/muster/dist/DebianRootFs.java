@@ -1,5 +1,6 @@
 package io.muster.dist;
 
+import io.muster.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,12 +13,16 @@ enum DebianRootFs {
     /// The same with Debian's cloud-init, restricted to the NoCloud and ConfigDrive data sources.
     CLOUD_INIT("cloud-init");
 
-    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Duration LIMIT = Duration.ofMinutes(20);
 
     private final String variant;
 
     DebianRootFs(String variant) {
         this.variant = variant;
+    }
+
+    String variant() {
+        return variant;
     }
 
     /// Builds the file if necessary; skips the suite where that is impossible.
@@ -28,9 +33,7 @@ enum DebianRootFs {
                 Map.of(),
                 List.of("sh", script.toAbsolutePath().toString(), variant),
                 LIMIT);
-        if (made.exitCode() != 0) {
-            throw Tool.leaveOut("skipped: no Debian root file system; run ./muster setup\n" + made.errors());
-        }
+        Prerequisites.require(made.exitCode() == 0, "no Debian root file system: run ./muster setup\n" + made.errors());
         return Path.of(made.output().strip());
     }
 }

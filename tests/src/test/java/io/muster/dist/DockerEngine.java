@@ -1,103 +1,86 @@
 package io.muster.dist;
 
-import io.muster.bench.ServerProcess;
-import io.muster.testing.Eventually;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
+import com.github.dockerjava.api.DockerClient;
+import io.muster.testing.Prerequisites;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.utility.DockerImageName;
 
-/// Docker's engine: one that runs already, else one of our own that is stopped afterwards. Nothing is pulled.
-final class DockerEngine implements AutoCloseable {
-    private static final Duration START_LIMIT = Duration.ofSeconds(60);
-    private static final Duration LIMIT = Duration.ofMinutes(4);
+/// The connection to the Docker engine that all test JVMs of a run share. `./muster test` provides the engine.
+///
+/// Ryuk needs an image from a registry, so it is disabled. Suites remove what they create, Testcontainers' shutdown
+/// hook covers an interrupted run, and the next run removes what a killed JVM left.
+final class DockerEngine {
+    private static final String OWNER = "io.muster.test.pid";
 
-    private final Path docker;
-    private final Path directory;
-    private final Map<String, String> environment;
-    private final Optional<ServerProcess> daemon;
+    /// Marks a container, network or volume as belonging to this JVM.
+    static final Map<String, String> LABELS =
+            Map.of(OWNER, String.valueOf(ProcessHandle.current().pid()));
 
-    private DockerEngine(Path docker, Path directory, Map<String, String> environment, Optional<ServerProcess> daemon) {
-        this.docker = docker;
-        this.directory = directory;
-        this.environment = environment;
-        this.daemon = daemon;
-    }
+    private static @Nullable DockerClient connected;
 
-    /// Finds or starts one; the suite is left out aloud where that cannot be done.
-    ///
-    /// @param directory for the files of one of our own; its path must be short, for sockets are made in it
-    static DockerEngine start(Path directory) {
-        Path docker = Tool.require("docker", "docker.io");
-        Path dockerd = Tool.require("dockerd", "docker.io");
-        DockerEngine running = new DockerEngine(docker, directory, Map.of("DOCKER_BUILDKIT", "0"), Optional.empty());
-        if (running.answers()) {
-            return running;
+    private DockerEngine() {}
+
+    /// Skips the current test if there is no engine.
+    static synchronized DockerClient client() {
+        if (connected == null) {
+            Prerequisites.require(
+                    DockerClientFactory.instance().isDockerAvailable(),
+                    "no Docker engine responds: start one, or run ./muster test --system as root");
+            DockerClient docker = DockerClientFactory.instance().client();
+            ForkLock.holding("leftovers", () -> removeLeftovers(docker));
+            connected = docker;
         }
-        if (!"root".equals(System.getProperty("user.name"))) {
-            throw Tool.leaveOut("left out: no docker engine runs here, and only root can start one");
+        return connected;
+    }
+
+    /// A container of a local image, not yet started.
+    static GenericContainer<?> container(String image) {
+        return new GenericContainer<>(DockerImageName.parse(image)).withLabels(LABELS);
+    }
+
+    /// The variables that point the `docker` command of a script under test at the same engine.
+    static Map<String, String> environment() {
+        Prerequisites.program("docker", "docker.io");
+        client();
+        return Map.of(
+                "DOCKER_HOST",
+                DockerClientFactory.instance()
+                        .getTransportConfig()
+                        .getDockerHost()
+                        .toString());
+    }
+
+    private static void removeLeftovers(DockerClient docker) {
+        List<String> labeled = List.of(OWNER);
+        for (var container : docker.listContainersCmd()
+                .withShowAll(true)
+                .withLabelFilter(labeled)
+                .exec()) {
+            removeIfOrphaned(container.getLabels(), () -> docker.removeContainerCmd(container.getId())
+                    .withForce(true)
+                    .withRemoveVolumes(true)
+                    .exec());
         }
-        return own(docker, dockerd, directory);
-    }
-
-    private static DockerEngine own(Path docker, Path dockerd, Path directory) {
-        String socket = "unix://" + directory.resolve("docker.sock");
-        ServerProcess daemon = ServerProcess.start(
-                "dockerd",
-                directory,
-                Map.of(),
-                List.of(
-                        dockerd.toString(),
-                        "--host=" + socket,
-                        "--data-root=" + directory.resolve("data"),
-                        "--exec-root=" + directory.resolve("exec"),
-                        "--pidfile=" + directory.resolve("dockerd.pid")));
-        DockerEngine engine = new DockerEngine(
-                docker, directory, Map.of("DOCKER_BUILDKIT", "0", "DOCKER_HOST", socket), Optional.of(daemon));
-        try {
-            Eventually.await("docker's engine", START_LIMIT, () -> {
-                daemon.requireAlive();
-                return engine.answers();
-            });
-            return engine;
-        } catch (Eventually.Hopeless e) {
-            throw Tool.leaveOut("left out: docker's engine does not start here: " + e.getMessage());
-        } catch (IllegalStateException e) {
-            daemon.close();
-            throw e;
+        for (var network : docker.listNetworksCmd().withFilter("label", labeled).exec()) {
+            removeIfOrphaned(network.getLabels(), () -> docker.removeNetworkCmd(network.getId())
+                    .exec());
+        }
+        for (var volume :
+                docker.listVolumesCmd().withFilter("label", labeled).exec().getVolumes()) {
+            removeIfOrphaned(volume.getLabels(), () -> docker.removeVolumeCmd(volume.getName())
+                    .exec());
         }
     }
 
-    private boolean answers() {
-        return attempt(List.of("info")).exitCode() == 0;
-    }
-
-    /// What a client of this engine must have in its environment.
-    Map<String, String> environment() {
-        return environment;
-    }
-
-    /// Runs `docker ARGS`, which must not fail, and returns what it printed.
-    String run(String... args) {
-        Command done = attempt(List.of(args));
-        if (done.exitCode() != 0) {
-            throw new IllegalStateException("docker " + String.join(" ", args) + ":\n" + done.output() + done.errors());
+    private static void removeIfOrphaned(Map<String, String> labels, Runnable removal) {
+        long owner = Long.parseLong(Objects.requireNonNull(labels.get(OWNER)));
+        if (ProcessHandle.of(owner).isEmpty()) {
+            removal.run();
         }
-        return done.output();
-    }
-
-    /// Runs `docker ARGS`, which may fail.
-    Command attempt(List<String> args) {
-        List<String> command = new ArrayList<>(List.of(docker.toString()));
-        command.addAll(args);
-        return Command.run(directory, environment, command, LIMIT);
-    }
-
-    /// Stops an engine of our own; what it kept lies in the directory.
-    @Override
-    public void close() {
-        daemon.ifPresent(ServerProcess::close);
     }
 }

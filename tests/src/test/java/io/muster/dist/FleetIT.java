@@ -3,19 +3,22 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.testing.Eventually;
-import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.Predicate;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Machines with a real systemd run the units of the cluster: the guides' walk with `fleetctl`, what happens
 /// to the units in accidents, and reboots of all machines.
+@Tag("system")
 class FleetIT extends OnSystemdMachines {
-    private static final Duration LIMIT = Duration.ofMinutes(4);
+    /// Half of the default. A renewal may still be seven seconds late.
+    private static final int TTL_SECONDS = 15;
+
+    /// Long enough for a machine's key to expire and for an engine round to notice.
+    static final int BEYOND_TTL_SECONDS = TTL_SECONDS + 3;
+
     private static final int SIZE = 3;
     private static final String USER_DATA = """
             #cloud-config
@@ -32,11 +35,18 @@ class FleetIT extends OnSystemdMachines {
               fleet:
                 public-ip: $private_ipv4
                 metadata: rack=r%2$d
+                agent-ttl: %3$ds
+                etcd-request-timeout: 3
               units:
                 - name: etcd2.service
                   command: start
                 - name: fleet.service
                   command: start
+                  drop-ins:
+                    - name: restart.conf
+                      content: |
+                        [Service]
+                        RestartSec=1
             write_files:
               - path: /etc/systemd/system/fleet.socket.d/30-ListenStream.conf
                 content: |
@@ -53,30 +63,26 @@ class FleetIT extends OnSystemdMachines {
 
     /// Writes one key after the other until it is told to stop, and notes what was acknowledged.
     private static final String WRITES = """
-            export ETCDCTL_ENDPOINTS=http://muster-core-01:2379,http://muster-core-02:2379,http://muster-core-03:2379
+            export ETCDCTL_ENDPOINTS=http://%s:2379,http://%s:2379,http://%s:2379
             n=0
             until [ -e /tmp/enough ]; do
                 n=$((n + 1))
                 /opt/muster/bin/etcdctl set /written/$n $n >/dev/null 2>&1 && echo "/written/$n" >>/tmp/acknowledged
+                sleep 0.3
             done
             sort /tmp/acknowledged >/tmp/wanted
-            /opt/muster/bin/etcdctl ls /written | sort >/tmp/found
+            /opt/muster/bin/etcdctl --timeout=30s --total-timeout=60s ls --quorum /written | sort >/tmp/found
             comm -23 /tmp/wanted /tmp/found >/tmp/missing
             touch /tmp/compared""";
 
     @Test
-    void machinesRunTheUnitsOfTheCluster() throws IOException {
+    void machinesRunTheUnitsOfTheCluster() {
         String token = machines.newToken(machines.startDiscovery(), SIZE);
-        List<Container> nodes = new ArrayList<>();
-        for (int i = 1; i <= SIZE; i++) {
-            Container node = machines.boot(i, USER_DATA.formatted(token, i));
-            // a reboot ends a container, and the engine starts it again
-            docker.run("update", "--restart=always", node.name());
-            nodes.add(node);
-        }
+        List<Container> nodes = SystemdMachines.bootAll(
+                SIZE, number -> machines.bootRebootable(number, USER_DATA.formatted(token, number, TTL_SECONDS)));
+        nodes.forEach(node -> node.await("systemctl is-active etcd2 fleet | xargs", "active active"::equals));
         Container first = nodes.getFirst();
-        await(
-                first,
+        first.await(
                 "three machines",
                 () -> fleetctl(first, "list-machines --no-legend"),
                 told -> told.lines().count() == SIZE);
@@ -102,18 +108,17 @@ class FleetIT extends OnSystemdMachines {
                 loaded);
         String started = fleetctl(first, "start hello.service");
         assertTrue(started.startsWith("Unit hello.service launched on "), started);
-        await(
-                first,
+        first.await(
                 "the unit",
                 () -> fleetctl(first, "list-units --no-legend"),
                 told -> told.matches("hello.service\t[0-9a-f]{8}\\.\\.\\./198[.0-9]+\tactive\trunning"));
-        Container there = theOneThatRuns("hello.service", nodes);
+        Container there = awaitHost("hello.service", nodes);
         String status = fleetctl(there, "status hello.service");
         assertTrue(status.contains("Active: active (running)"), status);
         assertTrue(status.contains("Hello World"), status);
         theOtherMachinesTellTheSameWithoutSsh(nodes, there);
         assertEquals("Destroyed hello.service", fleetctl(first, "destroy hello.service"));
-        await(first, "the end of the unit", () -> activeState(there, "hello.service"), "inactive"::equals);
+        first.await("the end of the unit", () -> activeState(there, "hello.service"), "inactive"::equals);
     }
 
     /// No machine here has an `ssh`.
@@ -124,8 +129,7 @@ class FleetIT extends OnSystemdMachines {
         assertTrue(status.contains("Active: active (running)"), status);
         // systemd's own line on the start is in the journal too
         String three = "Hello World\n".repeat(3).strip();
-        await(
-                other,
+        other.await(
                 "three lines of the unit",
                 () -> fleetctl(other, "journal --lines=3 --output=cat hello.service"),
                 three::equals);
@@ -146,14 +150,12 @@ class FleetIT extends OnSystemdMachines {
             node.shell("systemctl kill --kill-whom=main --signal=KILL fleet.service");
         }
         for (Container node : nodes) {
-            await(
-                    node,
+            node.await(
                     "another start of fleetd",
                     () -> node.shell("systemctl show -P NRestarts fleet.service"),
                     "1"::equals);
         }
-        await(
-                first,
+        first.await(
                 "the API",
                 () -> fleetctl(first, "list-units --no-legend"),
                 told -> told.lines()
@@ -163,15 +165,14 @@ class FleetIT extends OnSystemdMachines {
         assertEquals(before, mainProcesses(nodes));
     }
 
-    /// Longer than everything lives that machines publish.
+    /// For longer than the TTL of the machines' keys.
     private static void aFrozenKeyspaceRestartsNothing(List<Container> nodes) {
         String before = mainProcesses(nodes);
         nodes.forEach(node -> node.shell("systemctl kill --signal=STOP etcd2.service"));
-        nodes.getFirst().shell("sleep 35");
+        nodes.getFirst().shell("sleep " + BEYOND_TTL_SECONDS);
         nodes.forEach(node -> node.shell("systemctl kill --signal=CONT etcd2.service"));
         Container first = nodes.getFirst();
-        await(
-                first,
+        first.await(
                 "all units",
                 () -> fleetctl(first, "list-units --no-legend"),
                 told -> told.lines()
@@ -183,32 +184,30 @@ class FleetIT extends OnSystemdMachines {
 
     /// Although the lock has a place for each, for the keyspace needs two of them.
     private void machinesThatNeedARebootTakeTurns(List<Container> nodes) {
-        nodes.getFirst().shell("/opt/muster/bin/locksmithctl set-max " + SIZE);
+        nodes.getFirst().await("locksmithctl set-max " + SIZE + " >/dev/null && echo done", "done"::equals);
         Container client = machines.discovery();
-        docker.run("exec", "--detach", client.name(), "sh", "-c", WRITES);
+        client.spawn(WRITES.formatted(machines.address(1), machines.address(2), machines.address(3)));
         nodes.forEach(node -> node.shell("touch /run/reboot-required"));
         int[] fewest = {SIZE};
-        await(
-                nodes.getFirst(),
-                "three reboots",
-                () -> {
-                    int up = (int) nodes.stream()
-                            .filter(node -> activeState(node, "etcd2.service").equals("active"))
-                            .count();
-                    fewest[0] = Math.min(fewest[0], up);
-                    boolean due = nodes.stream()
-                            .anyMatch(node -> node.exec("test", "-e", "/run/reboot-required")
-                                            .exitCode()
-                                    == 0);
-                    Command lock = nodes.getFirst().exec("/opt/muster/bin/locksmithctl", "status");
-                    return up + (due ? " due " : " done ") + lock.output().strip();
-                },
-                "%1$d done Available: %1$d\nMax: %1$d".formatted(SIZE)::equals);
+        String probe = "systemctl is-active etcd2.service; test -e /run/reboot-required && echo due";
+        nodes.getFirst()
+                .await(
+                        "three reboots",
+                        () -> {
+                            List<String> states = Concurrently.map(nodes, node -> node.exec("sh", "-c", probe)
+                                    .output());
+                            int up = (int) states.stream()
+                                    .filter(state -> state.startsWith("active"))
+                                    .count();
+                            fewest[0] = Math.min(fewest[0], up);
+                            return states;
+                        },
+                        states -> states.stream().allMatch("active\n"::equals));
+        nodes.getFirst().await("locksmithctl status", "Available: %1$d\nMax: %1$d".formatted(SIZE)::equals);
         assertEquals(SIZE - 1, fewest[0], "members that were up at the same time");
 
         client.shell("touch /tmp/enough");
-        await(
-                client,
+        client.await(
                 "the comparison",
                 () -> client.exec("test", "-e", "/tmp/compared").exitCode(),
                 code -> code == 0);
@@ -216,24 +215,28 @@ class FleetIT extends OnSystemdMachines {
         assertTrue(Integer.parseInt(client.shell("wc -l </tmp/wanted")) > SIZE);
     }
 
-    private void theUnitsOfADeadMachineRunElsewhere(List<Container> nodes) {
+    private static void theUnitsOfADeadMachineRunElsewhere(List<Container> nodes) {
         Container first = nodes.getFirst();
         fleetctl(first, "start hello.service");
-        Container there = theOneThatRuns("hello.service", nodes);
+        Container there = awaitHost("hello.service", nodes);
         List<Container> others =
                 nodes.stream().filter(node -> !node.equals(there)).toList();
         long killed = System.nanoTime();
-        docker.run("kill", there.name());
-        Eventually.await("the unit on another machine", LIMIT, () -> others.stream()
-                .anyMatch(node -> activeState(node, "hello.service").equals("active")));
+        there.kill();
+        awaitHost("hello.service", others);
         System.out.println("the unit of a killed machine ran elsewhere after "
                 + Duration.ofNanos(System.nanoTime() - killed).toSeconds() + " s");
     }
 
-    private static Container theOneThatRuns(String unit, List<Container> nodes) {
-        return nodes.stream()
-                .filter(node -> activeState(node, unit).equals("active"))
-                .findFirst()
+    /// Waits until one of these machines runs the unit.
+    static Container awaitHost(String unit, List<Container> nodes) {
+        return nodes.getFirst()
+                .await(
+                        "a machine that runs " + unit,
+                        () -> nodes.stream()
+                                .filter(node -> activeState(node, unit).equals("active"))
+                                .findFirst(),
+                        Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -253,15 +256,7 @@ class FleetIT extends OnSystemdMachines {
     }
 
     private static String fleetctl(Container node, String line) {
-        Command command = node.exec("sh", "-c", "cd /home/core && /opt/muster/bin/fleetctl " + line);
+        Command command = node.exec("sh", "-c", "cd /home/core && /opt/muster/bin/fleetctl --request-timeout=20 " + line);
         return (command.output() + command.errors()).strip();
-    }
-
-    private static <T> void await(Container machine, String what, Callable<T> question, Predicate<T> wanted) {
-        try {
-            Eventually.await(what, LIMIT, question, wanted);
-        } catch (IllegalStateException e) {
-            throw new AssertionError(e.getMessage() + "\n" + machine.journal(), e);
-        }
     }
 }

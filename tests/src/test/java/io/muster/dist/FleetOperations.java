@@ -3,12 +3,8 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.testing.Eventually;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /// The steps of [FleetIT] with units that stop slowly or fail.
 ///
@@ -27,9 +23,8 @@ record FleetOperations(List<Container> nodes) {
             "[Unit]\nRequisite=rescue.service\nAfter=rescue.service\n[Service]\nType=oneshot\nExecStart=/bin/true\n";
     private static final String GLOBAL = "[X-Fleet]\nGlobal=true\n";
 
-    void run() throws IOException {
-        startFailsWithItsCause();
-        rolloutHaltsAtFirstFailure();
+    void run() {
+        Concurrently.run(this::startFailsWithItsCause, this::rolloutHaltsAtFirstFailure);
         write("slow", SLOW);
         write("side", SLEEP + "[Unit]\nBindsTo=slow.service\nAfter=slow.service\n[X-Fleet]\nMachineOf=slow.service\n");
         fleetctl("start slow side");
@@ -41,7 +36,7 @@ record FleetOperations(List<Container> nodes) {
         nodes.getFirst().await("fleetctl destroy slow side >/dev/null && echo done", "done"::equals);
     }
 
-    private void startFailsWithItsCause() throws IOException {
+    private void startFailsWithItsCause() {
         startFails("needy", SLEEP + "[Unit]\nRequires=absent.service\n", "absent.service not found");
         startFails("misspelt", "[Service]\nExecStrat=/bin/true\n", "bad unit file setting");
         startFails("missing", "[Service]\nExecStart=/bin/absent\n", "it is failed");
@@ -53,14 +48,15 @@ record FleetOperations(List<Container> nodes) {
         fleetctl("destroy dependent needy misspelt missing looping");
     }
 
-    private void startFails(String unit, String text, String cause) throws IOException {
+    private void startFails(String unit, String text, String cause) {
         write(unit, text);
-        Command start = nodes.getFirst().exec("fleetctl", "start", "--block-attempts=60", "/srv/" + unit);
+        Command start =
+                nodes.getFirst().exec("fleetctl", "--request-timeout=20", "start", "--block-attempts=60", "/srv/" + unit);
         assertEquals(1, start.exitCode(), unit);
         assertTrue(start.errors().contains(cause), start.errors());
     }
 
-    private void rolloutHaltsAtFirstFailure() throws IOException {
+    private void rolloutHaltsAtFirstFailure() {
         write("router", SLEEP + GLOBAL);
         fleetctl("start router");
         nodes.forEach(node -> node.await("systemctl is-active router", "active"::equals));
@@ -75,7 +71,7 @@ record FleetOperations(List<Container> nodes) {
         fleetctl("destroy router");
     }
 
-    private void rolloutHalts(String text, String cause) throws IOException {
+    private void rolloutHalts(String text, String cause) {
         write("router", text + GLOBAL);
         fleetctl("start --replace router");
         for (Container node : others(nodes.getFirst())) {
@@ -98,9 +94,8 @@ record FleetOperations(List<Container> nodes) {
     private void stoppingFleetWaitsForSlowStop() {
         Container old = holdHost();
         enableFence(old);
-        // longer than the machine's TTL
-        old.shell(
-                "systemctl stop --no-block fleet; sleep 15; rm /run/hold /etc/fleet/fleet.conf; systemctl stop fleet");
+        old.shell("systemctl stop --no-block fleet; sleep " + FleetIT.BEYOND_TTL_SECONDS);
+        old.shell("rm /run/hold /etc/fleet/fleet.conf; systemctl stop fleet");
         assertMovedWithoutOverlap(old);
         String after = old.shell("systemctl start fleet; systemctl show -P After fleet");
         assertTrue(after.contains("dbus.service"), after);
@@ -116,7 +111,7 @@ record FleetOperations(List<Container> nodes) {
     }
 
     private static void enableFence(Container node) {
-        node.shell("printf 'fence=true\\nagent_ttl=12s\\n' | install -D /dev/stdin /etc/fleet/fleet.conf");
+        node.shell("echo fence=true | install -D /dev/stdin /etc/fleet/fleet.conf");
         node.await(
                 "systemctl kill --kill-whom=main --signal=HUP fleet; sleep 1; ls -A /run/fleet/units",
                 files -> files.contains(".renewed"));
@@ -137,18 +132,14 @@ record FleetOperations(List<Container> nodes) {
     }
 
     private static Container host(List<Container> candidates) {
-        Predicate<Container> runs =
-                node -> node.exec("systemctl", "is-active", "slow").exitCode() == 0;
-        Eventually.await("a machine that runs the unit", Duration.ofMinutes(3), () -> candidates.stream()
-                .anyMatch(runs));
-        return candidates.stream().filter(runs).findFirst().orElseThrow();
+        return FleetIT.awaitHost("slow", candidates);
     }
 
     private List<Container> others(Container node) {
         return nodes.stream().filter(other -> !other.equals(node)).toList();
     }
 
-    private void write(String unit, String text) throws IOException {
+    private void write(String unit, String text) {
         nodes.getFirst().write(Map.of("/srv/" + unit + ".service", text));
     }
 

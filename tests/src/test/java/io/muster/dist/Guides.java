@@ -2,14 +2,11 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
-import io.muster.testing.Eventually;
-import java.time.Duration;
+import java.util.List;
 
 /// Types the introductory CoreOS guides as `core`, over SSH, on the first of three machines. Expected lines are literal
 /// or regular expressions.
 final class Guides {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
-
     private final Container workstation;
     private final String ssh;
 
@@ -77,11 +74,11 @@ final class Guides {
                 END
                 fleetctl load greeter@{1..3} | grep -c ' loaded on '
                 fleetctl start greeter@{1..3} | grep -c ' launched on '""", "3\n3");
-        for (int unit = 1; unit <= 3; unit++) {
+        Concurrently.forEach(List.of(1, 2, 3), unit -> {
             String remote = "fleetctl --strict-host-key-checking=false %s greeter@" + unit + " 2>&1";
             await(remote.formatted("journal") + " | grep -c ': hello'", "1");
             type(remote.formatted("status") + " | grep -c 'active (running)'", "1");
-        }
+        });
         type("fleetctl destroy greeter@3", "Destroyed greeter@3.service");
     }
 
@@ -105,7 +102,7 @@ final class Guides {
     }
 
     private void await(String command, String expected) {
-        Eventually.await(command, LIMIT, () -> run(command), expected::equals);
+        SlowPoll.await(command, () -> run(command), expected::equals);
     }
 
     private String run(String commands) {

@@ -5,26 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.TestAuthority;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A machine has one member, whichever of its three unit names is started.
-class MemberUnitsIT extends OnStockDebian {
+@Tag("system")
+class MemberUnitsIT extends OnSystemdMachines {
     private static final String ALL = "etcd etcd2 etcd-member";
     private static final String KEY = "curl -sf http://127.0.0.1:2379/v2/keys/kept";
 
+    private Container machine;
+
     @BeforeEach
-    void install() throws IOException {
-        copy(Packed.once().debian(), "/root/muster.deb");
+    void install() {
         // client@NAME fails unless the member serves when it starts
-        machine.write(Map.of("/etc/systemd/system/client@.service", """
+        machine = machines.bootAndInstall(Map.of("/etc/systemd/system/client@.service", """
                 [Unit]
                 Requires=%i.service
                 BindsTo=%i.service
@@ -36,12 +39,11 @@ class MemberUnitsIT extends OnStockDebian {
                 [Install]
                 WantedBy=multi-user.target
                 """));
-        machine.shell("dpkg --install /root/muster.deb");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"etcd", "etcd2", "etcd-member"})
-    void otherNamesFollowTheConfiguredUnit(String member) throws IOException {
+    void otherNamesFollowTheConfiguredUnit(String member) {
         List<String> others =
                 Stream.of(ALL.split(" ")).filter(name -> !name.equals(member)).toList();
         String aliases = String.join(" ", others);
@@ -83,7 +85,7 @@ class MemberUnitsIT extends OnStockDebian {
     }
 
     @Test
-    void dependentsWaitForDiscovery() throws IOException {
+    void dependentsWaitForDiscovery() {
         machine.shell("systemctl start discovery-server.socket");
         String url = machine.shell("curl -sf http://127.0.0.1:8087/new?size=2");
         String token = "http://127.0.0.1:8087" + url.substring(url.lastIndexOf('/'));
@@ -105,7 +107,7 @@ class MemberUnitsIT extends OnStockDebian {
     }
 
     @Test
-    void strayDataDirectoryNeverReplacesTheMemberFromUserData() throws IOException {
+    void strayDataDirectoryNeverReplacesTheMemberFromUserData() {
         machine.shell("systemctl enable --now client@etcd");
         machine.write(Map.of("/root/user_data", """
                 #cloud-config
@@ -139,7 +141,7 @@ class MemberUnitsIT extends OnStockDebian {
     }
 
     @Test
-    void unitWithDataWinsAmongEqualsUntilItIsMasked() throws IOException {
+    void unitWithDataWinsAmongEqualsUntilItIsMasked() {
         machine.shell("systemctl start etcd");
         writeKey();
         machine.shell("systemctl stop etcd && rm /var/lib/muster/member-unit && systemctl start etcd2");
@@ -157,7 +159,7 @@ class MemberUnitsIT extends OnStockDebian {
     }
 
     @Test
-    void missingDiskOrLostDataDirStartsNoEmptyMember() throws IOException {
+    void missingDiskOrLostDataDirStartsNoEmptyMember() {
         machine.shell(
                 "install -d -o etcd /data && ln -s /data /srv/link && echo 'tmpfs /data tmpfs noauto 0 0' >>/etc/fstab");
         dropIn("etcd2", "Environment=ETCD_NAME=real ETCD_DATA_DIR=/srv/link/etcd\nRestart=no");
@@ -173,13 +175,11 @@ class MemberUnitsIT extends OnStockDebian {
     }
 
     @Test
-    void flatcarDropInWorks() throws IOException {
-        Path certificates = Files.createDirectory(directory.resolve("certificates"));
+    void flatcarDropInWorks(@TempDir Path certificates) throws IOException {
         TestAuthority ca = new TestAuthority("ca");
         ca.write(certificates.resolve("ca.pem"));
         ca.issue("member", "EC").write(certificates.resolve("cert.pem"), certificates.resolve("key.pem"), true);
-        machine.shell("mkdir -p /etc/ssl");
-        copy(certificates, "/etc/ssl/etcd");
+        machine.copy(certificates, "/etc/ssl/etcd");
         machine.shell("chown -R etcd /etc/ssl/etcd");
         dropIn("etcd-member", """
                 Environment=ETCD_IMAGE_TAG=v3.3.27 ETCD_DATA_DIR=/srv/data ETCD_SSL_DIR=/etc/ssl/etcd
@@ -194,7 +194,12 @@ class MemberUnitsIT extends OnStockDebian {
         assertTrue(self.contains("\"name\":\"flat\""), self);
     }
 
-    private void dropIn(String unit, String settings) throws IOException {
+    private void reboot() {
+        machines.reboot(List.of(machine));
+        machine.awaitBoot();
+    }
+
+    private void dropIn(String unit, String settings) {
         machine.write(Map.of("/etc/systemd/system/" + unit + ".service.d/test.conf", "[Service]\n" + settings + "\n"));
         machine.shell("systemctl daemon-reload");
     }

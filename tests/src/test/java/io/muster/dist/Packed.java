@@ -2,25 +2,28 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.bench.Directories;
 import io.muster.bench.Image;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/// What `./muster package` makes of the image.
-/// Each format is built when it is first asked for.
+/// What `./muster package` makes of the distribution. Each format is built when a test JVM first asks for it.
 final class Packed {
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final Packed SHARED = into(Path.of("target", "packed").toAbsolutePath());
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+    private static final Path SOURCES =
+            Path.of(System.getProperty("muster.sources", "..")).toAbsolutePath();
+
+    private static @Nullable String inputs;
 
     private final Path folder;
-    private final Set<String> built = new HashSet<>();
 
     private Packed(Path folder) {
         this.folder = folder;
@@ -28,58 +31,84 @@ final class Packed {
 
     /// The files that all suites of a run share.
     static Packed once() {
-        return SHARED;
+        return into(Path.of("target", "packed").toAbsolutePath());
     }
 
     static Packed into(Path folder) {
         return new Packed(folder);
     }
 
-    Path archive() throws IOException {
+    Path archive() {
         return file("archive", ".tar.gz");
     }
 
-    Path debian() throws IOException {
-        Tool.require("dpkg-deb", "dpkg");
+    Path debian() {
+        Prerequisites.program("dpkg-deb", "dpkg");
         return file("debian", ".deb");
     }
 
-    Path sysext() throws IOException {
-        Tool.require("mksquashfs", "squashfs-tools");
+    Path sysext() {
+        Prerequisites.program("mksquashfs", "squashfs-tools");
         return file("sysext", ".raw");
     }
 
-    private synchronized Path file(String format, String suffix) throws IOException {
-        if (!built.contains(format)) {
-            build(format);
-            built.add(format);
-        }
-        return only(folder, suffix);
-    }
-
-    private void build(String format) throws IOException {
-        Files.createDirectories(folder);
+    private Path file(String format, String suffix) {
         Path image = Image.current().home();
-        if (!Files.exists(image.resolve("muster.cdx.json"))) {
-            throw Tool.leaveOut("left out: the image has no list of what is inside; ./muster build makes it");
-        }
-        Path script = Path.of(System.getProperty("muster.sources", ".."), "dist/package.sh");
-        Command packed = Command.run(
-                folder,
-                Map.of(),
-                List.of("sh", script.toAbsolutePath().toString(), image.toString(), folder.toString(), format),
-                LIMIT);
-        assertEquals(0, packed.exitCode(), packed.toString());
+        Prerequisites.require(
+                Files.exists(image.resolve("muster.cdx.json")), "the distribution has no SBOM: run ./muster build");
+        Path out = folder.resolve(format);
+        Path stamp = out.resolve("built-from-" + inputs(image));
+        ForkLock.holding("package-" + Fingerprint.of(out.toString()), () -> {
+            if (!Files.exists(stamp)) {
+                Directories.delete(out);
+                String script = SOURCES.resolve("dist/package.sh").toString();
+                Command packed = Command.run(
+                        Files.createDirectories(out),
+                        Map.of(),
+                        List.of("sh", script, image.toString(), out.toString(), format),
+                        LIMIT);
+                assertEquals(0, packed.exitCode(), packed.toString());
+                Files.createFile(stamp);
+            }
+        });
+        return only(out, suffix);
     }
 
-    /// What lies in a folder under a name that ends so.
-    static Path only(Path folder, String end) throws IOException {
+    /// Everything that `package.sh` reads.
+    private static synchronized String inputs(Path image) {
+        if (inputs == null) {
+            inputs = Fingerprint.of(
+                    System.getenv().getOrDefault("SOURCE_DATE_EPOCH", ""),
+                    Command.run(SOURCES, "sh", "-c", "git log -1 --format=%ct").output(),
+                    Fingerprint.ofFiles(
+                            image,
+                            SOURCES.resolve("dist/package.sh"),
+                            SOURCES.resolve("dist/package"),
+                            SOURCES.resolve("examples"),
+                            SOURCES.resolve("CHANGELOG.md")));
+        }
+        return inputs;
+    }
+
+    /// Downloads a package of Debian into a new subdirectory, without installing it. Skips the test if that fails.
+    static Path download(String name, Path directory) throws IOException {
+        Path apt = Prerequisites.program("apt-get", "apt");
+        Path folder = Files.createDirectory(directory.resolve(name));
+        Command loaded = Command.run(folder, Map.of(), List.of(apt.toString(), "download", name), LIMIT);
+        Prerequisites.require(loaded.exitCode() == 0, "apt-get cannot download " + name + ": " + loaded.errors());
+        return only(folder, ".deb");
+    }
+
+    /// The one file in a folder whose name has this ending.
+    static Path only(Path folder, String end) {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(end))
                     .reduce((one, other) -> {
                         throw new IllegalStateException(one + " and " + other);
                     })
                     .orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot list " + folder, e);
         }
     }
 }

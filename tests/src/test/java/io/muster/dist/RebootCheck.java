@@ -8,8 +8,11 @@ import java.util.TreeSet;
 
 /// Reboots each machine of a cluster, then all at once, and expects the same cluster, keys and files each time.
 final class RebootCheck {
+    /// With timeouts that outlast an election on a busy host.
+    static final String ETCDCTL = "etcdctl --timeout=30s --total-timeout=60s";
+
     private static final String CLUSTER = "curl -sfi http://127.0.0.1:2379/v2/keys/ | grep -i '^x-etcd-cluster-id'"
-            + " && etcdctl member list | sed 's/ isLeader=.*//' | sort";
+            + " && " + ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
 
     /// Docker rewrites these three at every start, so only their contents count. systemd recreates /etc/mtab.
     private static final String FILES = """
@@ -23,34 +26,45 @@ final class RebootCheck {
     static void run(SystemdMachines machines, List<Container> members) {
         awaitCluster(members);
         String cluster = members.getFirst().shell(CLUSTER);
-        List<Set<String>> before = members.stream().map(RebootCheck::files).toList();
+        List<Set<String>> before = Concurrently.map(members, RebootCheck::files);
         for (int round = 0; round <= members.size(); round++) {
             List<Container> rebooted = round < members.size() ? List.of(members.get(round)) : members;
-            rebooted.getFirst().shell("etcdctl set /reboots/%d %<d".formatted(round));
+            rebooted.getFirst().await("etcdctl set /reboots/%d %<d".formatted(round), String.valueOf(round)::equals);
 
             machines.reboot(rebooted);
 
             awaitCluster(members);
-            for (Container machine : rebooted) {
+            int lastKey = round;
+            Concurrently.forEach(rebooted, machine -> {
                 assertEquals(cluster, machine.shell(CLUSTER), machine.name());
-                for (int key = 0; key <= round; key++) {
-                    assertEquals(String.valueOf(key), machine.shell("etcdctl get --quorum /reboots/" + key));
+                for (int key = 0; key <= lastKey; key++) {
+                    assertEquals(String.valueOf(key), machine.shell(ETCDCTL + " get --quorum /reboots/" + key));
                 }
                 assertEquals(
                         Set.of(), difference(before.get(members.indexOf(machine)), files(machine)), machine.name());
-            }
+            });
         }
     }
 
     /// Waits until every machine has finished its boot, sees all members healthy and is in the requested state.
     static void awaitCluster(List<Container> members) {
-        for (Container machine : members) {
-            machine.await("systemctl is-system-running", state -> state.matches("running|degraded"));
-            machine.await(
-                    "etcdctl cluster-health | grep -c '^member .* is healthy'", String.valueOf(members.size())::equals);
-            Command status = machine.exec("node-agent", "status", "--wait");
+        awaitHealthy(members);
+        Concurrently.forEach(members, machine -> {
+            Command status = machine.exec("node-agent", "status", "--wait", "--timeout=240");
             assertEquals(0, status.exitCode(), () -> status + machine.journal());
-        }
+        });
+    }
+
+    /// Waits until every machine has finished its boot and sees all members healthy.
+    static void awaitHealthy(List<Container> members) {
+        // first the probes that start no JVM
+        members.forEach(Container::awaitBoot);
+        members.forEach(machine -> machine.await("systemctl is-active etcd2", "active"::equals));
+        Concurrently.forEach(
+                members,
+                machine -> machine.await(
+                        "etcdctl cluster-health | grep -c '^member .* is healthy'",
+                        String.valueOf(members.size())::equals));
     }
 
     /// A line for each configuration file and each file of a user, starting with its path.

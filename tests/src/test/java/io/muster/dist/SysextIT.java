@@ -8,18 +8,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// The system extension and its Ignition example, on Debian's systemd.
-class SysextIT extends OnStockDebian {
+@Tag("system")
+class SysextIT extends OnSystemdMachines {
     private static final Path EXAMPLE = Path.of(System.getProperty("muster.sources", ".."), "examples/flatcar.ign")
             .toAbsolutePath();
     private static final String UNITS = "/etc/systemd/system/";
 
+    @TempDir
+    private Path directory;
+
     @Test
     void ignitionAcceptsTheExample() throws IOException {
         // unpacked only: installing the package would change the initramfs
-        Command.run(directory, "dpkg-deb", "--extract", download("ignition").toString(), "unpacked");
+        Path ignition = Packed.download("ignition", directory);
+        Command.run(directory, "dpkg-deb", "--extract", ignition.toString(), "unpacked");
         String validate =
                 directory.resolve("unpacked/usr/bin/ignition-validate").toString();
 
@@ -32,8 +39,12 @@ class SysextIT extends OnStockDebian {
         Command unpacked = Command.run(
                 directory, "unsquashfs", "-d", "muster", Packed.once().sysext().toString());
         assertEquals(0, unpacked.exitCode(), unpacked.toString());
-        machine.shell("mkdir /etc/extensions");
-        copy(directory.resolve("muster"), "/etc/extensions/");
+        // in a tar file, which keeps the links and times
+        Command packed = Command.run(directory, "tar", "--owner=0", "--group=0", "-cf", "muster.tar", "muster");
+        assertEquals(0, packed.exitCode(), packed.toString());
+        Container machine = machines.bootStock();
+        machine.copy(directory.resolve("muster.tar"), "/root/muster.tar");
+        machine.shell("mkdir /etc/extensions && tar -C /etc/extensions -xf /root/muster.tar");
         // as systemd does at boot, except in a container
         machine.shell("mount --make-shared / && mount --make-shared /run");
         machine.shell("systemd-sysext merge && systemctl daemon-reload");
@@ -46,7 +57,7 @@ class SysextIT extends OnStockDebian {
         String url = machine.shell("curl -sf http://127.0.0.1:8087/new?size=1");
         String token = "http://127.0.0.1:8087" + url.substring(url.lastIndexOf('/'));
 
-        writeDropIns(Files.readString(EXAMPLE).replace("http://discovery.example.com:8087/TOKEN", token));
+        writeDropIns(machine, Files.readString(EXAMPLE).replace("http://discovery.example.com:8087/TOKEN", token));
         machine.write(Map.of(UNITS + "coreos-metadata.service", """
                 [Service]
                 Type=oneshot
@@ -62,7 +73,7 @@ class SysextIT extends OnStockDebian {
         machine.shell("MUSTER_JAVA_OPTS=-Xshare:on etcd2 --version");
     }
 
-    private void writeDropIns(String config) throws IOException {
+    private static void writeDropIns(Container machine, String config) throws IOException {
         for (JsonNode unit : new ObjectMapper().readTree(config).at("/systemd/units")) {
             for (JsonNode dropIn : unit.path("dropins")) {
                 String path = UNITS + unit.path("name").asText() + ".d/"

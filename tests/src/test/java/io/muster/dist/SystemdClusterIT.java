@@ -4,24 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.testing.Eventually;
-import java.io.IOException;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Machines with a real systemd boot from config drives and become a cluster, which they stay.
+@Tag("system")
 class SystemdClusterIT extends OnSystemdMachines {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int SIZE = 3;
     private static final String AGENT = "/opt/muster/bin/node-agent";
 
-    private static final String ETCDCTL = "/opt/muster/bin/etcdctl";
+    private static final String ETCDCTL = RebootCheck.ETCDCTL;
     private static final String MEMBERS = ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
 
     /// The drop-ins of this boot, its services and when they were started.
@@ -32,6 +29,7 @@ class SystemdClusterIT extends OnSystemdMachines {
     private static final String NAMED =
             "/etc/(machine-id|environment|mtab|muster/secret|coreos/update.conf|sudoers.d/muster-core"
                     + "|(passwd|group|shadow|gshadow|subuid|subgid)-?|systemd/system/.*(hello|etcd2).service)"
+                    + "|/etc/systemd/system/etcd2.service.d/restart.conf"
                     + "|/home/(joe|core/.ssh)/.*";
 
     private static final String USER_DATA = """
@@ -73,31 +71,38 @@ class SystemdClusterIT extends OnSystemdMachines {
                 - name: etcd2.service
                   enable: true
                   command: start
+                  drop-ins:
+                    - name: restart.conf
+                      content: |
+                        [Service]
+                        RestartSec=3
                 - name: fleet.service
                   command: start
             """;
 
     @Test
-    void machinesBecomeAClusterAndStayIt() throws IOException {
+    void machinesBecomeAClusterAndStayIt() {
         String base = machines.startDiscovery();
         String token = machines.newToken(base, SIZE);
         Guides guides = new Guides(machines);
         String userData = USER_DATA.formatted(guides.publicKey(), token);
         List<Container> members = bootWhileDiscoveryIsAway(userData);
-        RebootCheck.awaitCluster(members);
+        RebootCheck.awaitHealthy(members);
         Container first = members.getFirst();
         Container last = members.getLast();
         assertEquals("hello", first.shell(ETCDCTL + " set /greeting hello"));
         assertEquals("hello", last.shell(ETCDCTL + " get --quorum /greeting"));
 
+        Concurrently.forEach(members, SystemdClusterIT::onlyNamedFilesDifferFromTheImage);
+        guides.followEtcd();
+        Concurrently.run(guides::followFleet, guides::followLocksmith);
+
+        // After the guides, because the status stays open for 30 seconds after the members' failed starts.
+        RebootCheck.awaitCluster(members);
         theMachineIsWhatItsFileSays(first, guides.publicKey());
-        members.forEach(this::onlyNamedFilesDifferFromTheImage);
         everyBootIsToldOnThePage(token);
         aSecondRunChangesNothing(first);
         aFileIsAppliedByItsUnit(first);
-        guides.followEtcd();
-        guides.followFleet();
-        guides.followLocksmith();
         RebootCheck.run(machines, members);
         guides.checkAfterReboot();
         aMachineThatLostItsDataBeginsNoSecondCluster(first, last);
@@ -105,15 +110,12 @@ class SystemdClusterIT extends OnSystemdMachines {
     }
 
     /// Their members give up, and are started again until the discovery service is there.
-    private List<Container> bootWhileDiscoveryIsAway(String userData) throws IOException {
-        docker.run("pause", machines.discovery().name());
-        List<Container> members = new ArrayList<>();
-        for (int i = 1; i <= SIZE; i++) {
-            members.add(machines.boot(i, userData));
-        }
+    private List<Container> bootWhileDiscoveryIsAway(String userData) {
+        machines.discovery().pause();
+        List<Container> members = SystemdMachines.bootAll(SIZE, number -> machines.boot(number, userData));
         members.forEach(Container::awaitSystemd);
         awaitRestart(members.getFirst());
-        docker.run("unpause", machines.discovery().name());
+        machines.discovery().unpause();
         return members;
     }
 
@@ -121,10 +123,8 @@ class SystemdClusterIT extends OnSystemdMachines {
         machine.await("systemctl show -P NRestarts etcd2.service", times -> times.matches("[1-9][0-9]*"));
     }
 
-    private void onlyNamedFilesDifferFromTheImage(Container machine) {
-        String changed = docker.run("diff", machine.name())
-                .lines()
-                .map(line -> line.substring(2))
+    private static void onlyNamedFilesDifferFromTheImage(Container machine) {
+        String changed = machine.changedPaths().stream()
                 .filter(path -> path.matches("/(etc|home|opt|root|srv|usr)/.*") && !path.matches(NAMED))
                 .collect(Collectors.joining(" "));
         assertEquals("", machine.shell("for path in " + changed + "; do [ -d $path ] || echo $path; done"));
@@ -148,9 +148,8 @@ class SystemdClusterIT extends OnSystemdMachines {
 
     private void everyBootIsToldOnThePage(String token) {
         Container discovery = machines.discovery();
-        Eventually.await(
+        discovery.await(
                 "the reports on the page of the token",
-                LIMIT,
                 () -> discovery.fetch(token, "text/html"),
                 html -> html.split("applied +20[-0-9]+T", -1).length == SIZE + 1 && !html.contains("etcd2.service"));
     }
@@ -193,7 +192,7 @@ class SystemdClusterIT extends OnSystemdMachines {
         machine.await(ETCDCTL + " get --quorum /greeting", "hello"::equals);
     }
 
-    private void aMachineTooManyStandsInFrontOfTheOthers(String userData, Container other) throws IOException {
+    private void aMachineTooManyStandsInFrontOfTheOthers(String userData, Container other) {
         String known = other.shell(MEMBERS);
         // this one learns its address as on CoreOS
         Map<String, String> files = new HashMap<>(SystemdMachines.configDrive(SIZE + 1, userData));

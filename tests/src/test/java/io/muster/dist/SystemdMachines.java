@@ -1,87 +1,47 @@
 package io.muster.dist;
 
-import io.muster.testing.Eventually;
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.Capability;
+import com.github.dockerjava.api.model.RestartPolicy;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.images.builder.Transferable;
 
 /// Machines on a private network: containers that boot stock Debian with the unmodified package, and a container with a
 /// discovery server. Nothing here may supply what the package should.
 final class SystemdMachines implements AutoCloseable {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
-    /// Set aside for tests, so no network that matters is there (RFC 2544).
-    private static final String TEST_RANGE = "198.18.";
     private static final int FIRST_HOST = 10;
+    private static final String SYSTEMD = "/lib/systemd/systemd";
 
-    private static final String NETWORK = "muster-test";
-    private static final String DEBIAN = "muster-test-debian";
-    private static final String MACHINE = "muster-test-machine";
+    static final String JAVA_OPTS = "MUSTER_JAVA_OPTS";
+    /// The JVMs of a test end before the optimizing compiler pays off.
+    static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
 
-    /// What lets systemd be the first process of a container, with either version of control groups.
-    static final List<String> SYSTEMD = List.of(
-            "--cap-add=SYS_ADMIN",
-            "--cap-add=NET_ADMIN",
-            "--cap-add=SYS_NICE",
-            "--cap-add=SYS_PTRACE",
-            "--cap-add=SYSLOG",
-            "--security-opt=seccomp=unconfined",
-            "--security-opt=apparmor=unconfined",
-            "--cgroupns=host",
-            "--tmpfs=/run:exec",
-            "--tmpfs=/run/lock",
-            "--volume=/sys/fs/cgroup:/sys/fs/cgroup:rw",
-            "--stop-signal=SIGRTMIN+3");
+    private final DebianRootFs system;
+    private final PrivateNetwork network;
+    private final List<Container> containers = new CopyOnWriteArrayList<>();
 
-    private final DockerEngine docker;
-    private final String subnet;
-    private final List<Container> containers = new ArrayList<>();
-
-    private SystemdMachines(DockerEngine docker, String subnet) {
-        this.docker = docker;
-        this.subnet = subnet;
+    SystemdMachines(DebianRootFs system) throws IOException {
+        this.system = system;
+        network = PrivateNetwork.create();
     }
 
-    /// Makes the image that they boot from, and their network.
-    ///
-    /// @param directory for the build context
-    static SystemdMachines prepare(DockerEngine docker, Path directory, DebianRootFs system) throws IOException {
-        removeLeftovers(docker);
-        SystemdMachines machines = new SystemdMachines(docker, freeSubnet());
-        docker.run("import", system.tar().toString(), DEBIAN);
-        Path context = Files.createDirectories(directory.resolve("context"));
-        Files.copy(Packed.once().debian(), context.resolve("muster.deb"));
-        Files.writeString(context.resolve("Dockerfile"), """
-                FROM %s
-                COPY muster.deb /tmp/
-                RUN dpkg --install /tmp/muster.deb && rm /tmp/muster.deb
-                """.formatted(DEBIAN));
-        docker.run("build", "--force-rm", "--network=none", "--tag", MACHINE, context.toString());
-        docker.run("network", "create", "--subnet", machines.subnet + "0/24", NETWORK);
-        return machines;
-    }
-
-    /// Starts the discovery server; returns its address.
+    /// Starts the discovery server, before any machine; returns its URL.
     String startDiscovery() {
-        String base = "http://" + subnet + FIRST_HOST + ":8087";
-        Container server = create(
-                MACHINE,
+        String base = "http://" + address(0) + ":8087";
+        Container server = start(
                 "discovery",
-                FIRST_HOST,
-                List.of(),
-                "/opt/muster/bin/discovery-server",
-                "--addr=0.0.0.0:8087",
-                "--host=" + base);
-        docker.run("start", server.name());
-        Eventually.await("the discovery server", LIMIT, () -> server.fetch(base + "/health", "*/*")
-                .contains(" 200 "));
+                container(DockerImages.installed(system), 0)
+                        .withEnv(JAVA_OPTS, QUICK_JIT)
+                        .withCommand("/opt/muster/bin/discovery-server", "--addr=0.0.0.0:8087", "--host=" + base));
+        server.await("the server", () -> server.fetch(base + "/health", "*/*"), health -> health.contains(" 200 "));
         return base;
     }
 
@@ -90,19 +50,23 @@ final class SystemdMachines implements AutoCloseable {
         return containers.getFirst();
     }
 
-    /// A new token of this size: its address.
+    /// The URL of a new token of this size.
     String newToken(String base, int size) {
-        String answer = discovery().fetch(base + "/new?size=" + size, "*/*");
-        return answer.substring(answer.lastIndexOf('\n') + 1).strip();
+        return discovery().shell("curl -fsS '" + base + "/new?size=" + size + "'");
     }
 
     /// The IPv4 address of a machine.
     String address(int number) {
-        return subnet + (FIRST_HOST + number);
+        return network.address(FIRST_HOST + number);
+    }
+
+    /// Boots the machines from 1 to `count` at the same time.
+    static List<Container> bootAll(int count, IntFunction<Container> boot) {
+        return Concurrently.map(IntStream.rangeClosed(1, count).boxed().toList(), boot::apply);
     }
 
     /// Boots a machine from a config drive.
-    Container boot(int number, String userData) throws IOException {
+    Container boot(int number, String userData) {
         return boot(number, configDrive(number, userData));
     }
 
@@ -110,23 +74,36 @@ final class SystemdMachines implements AutoCloseable {
     ///
     /// @param number from 1 on, for its name and address
     /// @param files contents by absolute path, written before the boot
-    Container boot(int number, Map<String, String> files) throws IOException {
-        return bootImage(MACHINE, number, files);
+    Container boot(int number, Map<String, String> files) {
+        return start(hostname(number), machine(DockerImages.installed(system), number, files));
+    }
+
+    /// Boots a machine that can reboot itself: that ends its container, and the engine starts it again.
+    Container bootRebootable(int number, String userData) {
+        return start(
+                hostname(number),
+                machine(DockerImages.installed(system), number, configDrive(number, userData))
+                        .withCreateContainerCmdModifier(command -> Objects.requireNonNull(command.getHostConfig())
+                                .withRestartPolicy(RestartPolicy.alwaysRestart())));
     }
 
     /// Boots a machine whose user-data has to install the package.
-    Container bootWithoutPackage(int number, Map<String, String> files) throws IOException {
-        return bootImage(DEBIAN, number, files);
+    Container bootWithoutPackage(int number, Map<String, String> files) {
+        return start(hostname(number), machine(DockerImages.debian(system), number, files));
     }
 
-    private Container bootImage(String image, int number, Map<String, String> files) throws IOException {
-        List<String> options = new ArrayList<>(SYSTEMD);
-        options.addAll(List.of("--hostname", hostname(number)));
-        Container machine = create(image, hostname(number), FIRST_HOST + number, options, "/lib/systemd/systemd");
-        // distinct in its first digits, as programs shorten it
-        machine.write(Map.of("/etc/machine-id", "%08x".formatted(number).repeat(4) + "\n"));
-        machine.write(files);
-        docker.run("start", machine.name());
+    /// Boots a machine and then installs the package, so that no boot unit has run yet.
+    Container bootAndInstall(Map<String, String> files) {
+        Container machine = start(hostname(1), machine(DockerImages.unpacked(system), 1, files));
+        machine.awaitBoot();
+        machine.shell("dpkg --configure muster");
+        return machine;
+    }
+
+    /// Boots plain Debian and waits for the end of the boot. Programs run there with the JVM options as shipped.
+    Container bootStock() {
+        Container machine = start(hostname(1), systemd(DockerImages.debian(system), 1));
+        machine.awaitBoot();
         return machine;
     }
 
@@ -152,9 +129,8 @@ final class SystemdMachines implements AutoCloseable {
 
     /// Shuts all these machines down, then starts them; returns when systemd responds on each.
     void reboot(List<Container> machines) {
-        List<String> names = machines.stream().map(Container::name).toList();
-        docker.run(Stream.concat(Stream.of("stop", "-t", "120"), names.stream()).toArray(String[]::new));
-        docker.run(Stream.concat(Stream.of("start"), names.stream()).toArray(String[]::new));
+        Concurrently.forEach(machines, Container::shutDown);
+        Concurrently.forEach(machines, Container::startAgain);
         machines.forEach(Container::awaitSystemd);
     }
 
@@ -162,42 +138,55 @@ final class SystemdMachines implements AutoCloseable {
         return "core-0" + number;
     }
 
-    /// Beside a network of the same addresses, as an engine that was killed leaves one, no machine reaches another.
-    private static String freeSubnet() throws IOException {
-        List<String> taken = NetworkInterface.networkInterfaces()
-                .flatMap(NetworkInterface::inetAddresses)
-                .map(InetAddress::getHostAddress)
-                .toList();
-        return IntStream.rangeClosed(1, 254)
-                .mapToObj(number -> TEST_RANGE + number + ".")
-                .filter(subnet -> taken.stream().noneMatch(address -> address.startsWith(subnet)))
-                .findFirst()
-                .orElseThrow(() -> new IOException("every network of " + TEST_RANGE + "0.0/16 is in use here"));
+    private GenericContainer<?> machine(String image, int number, Map<String, String> files) {
+        GenericContainer<?> machine = systemd(image, number)
+                .withEnv(JAVA_OPTS, QUICK_JIT)
+                // In a container, systemd's arguments are its kernel command line.
+                .withCommand(SYSTEMD, "systemd.setenv=" + JAVA_OPTS + "=" + QUICK_JIT)
+                // distinct in its first digits, as programs shorten it
+                .withCopyToContainer(Transferable.of("%08x".formatted(number).repeat(4) + "\n"), "/etc/machine-id");
+        files.forEach((path, content) -> machine.withCopyToContainer(Transferable.of(content), path));
+        return machine;
     }
 
-    private Container create(String image, String name, int host, List<String> options, String... command) {
-        Container container = new Container(docker, "muster-" + name);
+    private GenericContainer<?> systemd(String image, int number) {
+        return container(image, number)
+                .withCommand(SYSTEMD)
+                .withCreateContainerCmdModifier(command -> allowSystemd(command.withHostName(hostname(number))));
+    }
+
+    /// Lets systemd be PID 1, with cgroups v1 or v2. It manages only the subtree of its own container, so machines of
+    /// different test JVMs do not interfere.
+    private static void allowSystemd(CreateContainerCmd command) {
+        Objects.requireNonNull(command.withStopSignal("SIGRTMIN+3").getHostConfig())
+                .withCapAdd(
+                        Capability.SYS_ADMIN,
+                        Capability.NET_ADMIN,
+                        Capability.SYS_NICE,
+                        Capability.SYS_PTRACE,
+                        Capability.SYSLOG)
+                .withSecurityOpts(List.of("seccomp=unconfined", "apparmor=unconfined"))
+                .withCgroupnsMode("host")
+                .withTmpFs(Map.of("/run", "exec", "/run/lock", ""))
+                .withBinds(Bind.parse("/sys/fs/cgroup:/sys/fs/cgroup:rw"));
+    }
+
+    private GenericContainer<?> container(String image, int number) {
+        return DockerEngine.container(image)
+                .withNetwork(network.network())
+                .withCreateContainerCmdModifier(command -> command.withIpv4Address(address(number)));
+    }
+
+    private Container start(String name, GenericContainer<?> handle) {
+        Container container = new Container(handle, name);
         containers.add(container);
-        List<String> line = new ArrayList<>(
-                List.of("create", "--name", container.name(), "--network", NETWORK, "--ip", subnet + host));
-        line.addAll(options);
-        line.add(image);
-        line.addAll(List.of(command));
-        docker.run(line.toArray(String[]::new));
+        handle.start();
         return container;
-    }
-
-    /// Of a run that was killed, in an engine that was not ours.
-    private static void removeLeftovers(DockerEngine docker) {
-        docker.run("ps", "--all", "--quiet", "--filter", "network=" + NETWORK)
-                .lines()
-                .forEach(id -> docker.run("rm", "--force", "--volumes", id));
-        docker.attempt(List.of("network", "rm", NETWORK));
     }
 
     @Override
     public void close() {
-        removeLeftovers(docker);
-        docker.attempt(List.of("image", "rm", "--force", MACHINE, DEBIAN));
+        Concurrently.forEach(containers, container -> container.handle().stop());
+        network.close();
     }
 }

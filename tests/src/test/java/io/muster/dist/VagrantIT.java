@@ -4,18 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
+import io.muster.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What `vagrant up` would do, without machines: the tests beside the Vagrantfile, with the image's own node-agent.
+@Tag("system")
 class VagrantIT {
-    private static final Duration LIMIT = Duration.ofMinutes(1);
+    private static final Duration LIMIT = Duration.ofMinutes(5);
 
     @TempDir
     private Path directory;
@@ -23,7 +26,7 @@ class VagrantIT {
     @ParameterizedTest
     @ValueSource(strings = {"vagrantfile", "user_data", "networks"})
     void testsBesideTheVagrantfilePass(String name) {
-        Path ruby = Tool.require("ruby", "ruby");
+        Path ruby = Prerequisites.program("ruby", "ruby");
         Path test = Path.of(System.getProperty("muster.sources", ".."), "vagrant", "test", name + "_test.rb");
         String path = Image.current().home().resolve("bin") + ":" + System.getenv("PATH");
 
@@ -39,7 +42,7 @@ class VagrantIT {
 
     @Test
     void vagrantCountsTheConfigurationAsValid() {
-        Path vagrant = Tool.require("vagrant", "vagrant");
+        Path vagrant = Prerequisites.program("vagrant", "vagrant");
         Path sources = Path.of(System.getProperty("muster.sources", ".."), "vagrant");
         Path copy = directory.resolve("vagrant");
         Command copied =
