@@ -9,6 +9,7 @@ import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.rules.Deployment;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,7 @@ class HostileDocumentTest {
     }
 
     @Test
+    @Tag("integration")
     void aMegabyteOfMisspeltKeysIsReadInTime() {
         StringBuilder text = new StringBuilder("#cloud-config\ncoreos:\n  etcd:\n");
         for (int i = 0; i < 40_000; i++) {
@@ -68,6 +70,7 @@ class HostileDocumentTest {
                 "hostname: '|''|'",
                 "hostname: \"|\\\"|\""
             })
+    @Tag("integration")
     void aMegabyteOnOneLineIsReadInTime(String shape) {
         String[] parts = shape.split("\\|", -1);
         String text = "#cloud-config\n" + parts[0] + parts[1].repeat((1 << 20) / parts[1].length()) + parts[2] + "\n";

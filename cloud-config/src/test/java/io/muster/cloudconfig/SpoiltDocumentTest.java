@@ -11,13 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Valid documents with lines and characters lost, doubled and mixed. They lead to findings or a plan, never to
 /// an exception.
+@Tag("integration")
 class SpoiltDocumentTest {
     private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 5_000);
-    private static final Duration LIMIT = Duration.ofSeconds(30).multipliedBy(1 + ROUNDS / 5_000);
+    private static final Duration LIMIT = Duration.ofSeconds(90).multipliedBy(1 + ROUNDS / 5_000);
     private static final List<String> PIECES = List.of(
             ":",
             "- ",

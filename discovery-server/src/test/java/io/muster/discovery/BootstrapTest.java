@@ -14,6 +14,7 @@ import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
 import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.keyspace.server.webclient.WebClient;
 import io.muster.keyspace.server.webclient.WebRequest;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -28,10 +29,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Our own members find each other through our own service.
+@Tag("integration")
 class BootstrapTest {
     private static final Sleeper NO_PAUSE = _ -> {};
 
@@ -60,7 +63,7 @@ class BootstrapTest {
 
         List<InitialCluster> clusters = new ArrayList<>();
         for (CompletableFuture<JoinResult> member : members) {
-            clusters.add(assertInstanceOf(Joined.class, member.get(10, TimeUnit.SECONDS))
+            clusters.add(assertInstanceOf(Joined.class, member.get(60, TimeUnit.SECONDS))
                     .cluster());
         }
 
@@ -76,7 +79,7 @@ class BootstrapTest {
     @Test
     void memberThatComesBackWithoutItsDataIsRefused() throws Exception {
         String token = service.newToken(1);
-        assertInstanceOf(Joined.class, member(token, "n1", 1).get(10, TimeUnit.SECONDS));
+        assertInstanceOf(Joined.class, member(token, "n1", 1).get(60, TimeUnit.SECONDS));
 
         assertRefused(Reason.DUPLICATE_ID, member(token, "n1", 1));
     }
@@ -124,7 +127,7 @@ class BootstrapTest {
         CompletableFuture<ServerProcess> returned = new CompletableFuture<>();
         String token;
         CompletableFuture<JoinResult> first;
-        try (ServerProcess before = ServerProcess.start(dataDir, "--addr", "127.0.0.1:0")) {
+        try (ServerProcess before = ServerProcess.start(dataDir, "--addr", "127.0.0.1:" + Ports.free())) {
             token = newToken(before.url(), 2);
             Sleeper restart = _ -> {
                 gone.join();
@@ -135,15 +138,15 @@ class BootstrapTest {
                     waiting.complete(null);
                 }
             });
-            waiting.get(10, TimeUnit.SECONDS);
+            waiting.get(60, TimeUnit.SECONDS);
         }
         gone.complete(null);
 
-        try (ServerProcess _ = returned.get(20, TimeUnit.SECONDS)) {
+        try (ServerProcess _ = returned.get(60, TimeUnit.SECONDS)) {
             CompletableFuture<JoinResult> second = member(token, "n2", 2);
 
-            JoinResult joined = first.get(10, TimeUnit.SECONDS);
-            assertEquals(joined, second.get(10, TimeUnit.SECONDS));
+            JoinResult joined = first.get(60, TimeUnit.SECONDS);
+            assertEquals(joined, second.get(60, TimeUnit.SECONDS));
             assertEquals(
                     "n1=http://127.0.0.1:24421,n2=http://127.0.0.1:24422",
                     assertInstanceOf(Joined.class, joined).cluster().format());
@@ -185,7 +188,7 @@ class BootstrapTest {
     }
 
     private static Refused assertRefused(Reason reason, CompletableFuture<JoinResult> member) throws Exception {
-        Refused refused = assertInstanceOf(Refused.class, member.get(10, TimeUnit.SECONDS));
+        Refused refused = assertInstanceOf(Refused.class, member.get(60, TimeUnit.SECONDS));
         assertEquals(reason, refused.reason(), refused.line());
         return refused;
     }

@@ -9,10 +9,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The limit on stored data. A full service serves existing tokens, and answers late nodes as usual.
+@Tag("integration")
 class DataLimitTest {
     private static final int SURPLUS_KEPT = 100;
 

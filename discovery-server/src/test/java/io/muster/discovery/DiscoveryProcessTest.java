@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
@@ -21,10 +22,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class DiscoveryProcessTest {
     @TempDir
     private Path directory;
@@ -56,9 +59,9 @@ class DiscoveryProcessTest {
     @Timeout(300)
     void portIsClosedUntilTheTokensAreThere() throws Exception {
         Path data = directory.resolve("data");
-        int port;
-        try (ServerProcess server = ServerProcess.start(data, "--addr", "127.0.0.1:0")) {
-            port = server.port();
+        int port = Ports.free();
+        try (ServerProcess server = ServerProcess.start(data, "--addr", "127.0.0.1:" + port)) {
+            assertEquals(port, server.port());
         }
         // A reader of this pipe waits until the test writes to it.
         Path identity = data.resolve("member/identity");

@@ -15,10 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Three servers that replicate their tokens.
+@Tag("integration")
 class GroupedServersTest {
     private static final int SERVERS = 3;
     private static final List<LocalService> SERVICES = new ArrayList<>();

@@ -13,11 +13,13 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Malformed requests at the discovery port. Each gets an answer or a closed connection, and nothing appears in
 /// the log.
+@Tag("integration")
 class HostileRequestsTest {
     private static final int ROUNDS = 400;
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded\r\n";

@@ -17,11 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Whole nodes with a discovery URL, in the situations that occur in practice. Their last messages are those of
 /// etcd 2.3. `BootstrapTest` covers the end of the service itself.
+@Tag("integration")
 class NodeSituationsTest {
     @TempDir
     private Path directory;

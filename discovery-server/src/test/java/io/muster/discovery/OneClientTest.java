@@ -9,10 +9,12 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Limits for each client. No client can take the service from the others, nor from nodes that wait.
+@Tag("integration")
 class OneClientTest {
     private static final int PATIENCE_MILLIS = 20_000;
     private static final String NODE = "value=n1=http://10.0.0.1:2380";

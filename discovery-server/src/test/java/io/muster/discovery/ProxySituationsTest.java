@@ -22,10 +22,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Nodes with a discovery URL that become proxies. They send the original's requests, and register nothing.
+@Tag("integration")
 class ProxySituationsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -9,6 +9,7 @@ import io.muster.keyspace.server.bootstrap.BootstrapHttp;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,10 +22,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Members that find each other by gRPC, with a client that asks as etcd 3.6 does.
+@Tag("integration")
 class V3BootstrapTest {
     private static final int PATIENCE_SECONDS = 60;
     private static final int BOOTSTRAPS = Integer.getInteger("discovery.v3.bootstraps", 50);
@@ -85,8 +88,8 @@ class V3BootstrapTest {
 
     @Test
     void noListDiffersWhenTheServiceIsKilledInBetween() throws Exception {
-        ServerProcess service = start(0);
-        int port = service.port();
+        int port = Ports.free();
+        ServerProcess service = start(port);
         String base = service.url();
         try (ExecutorService threeAtATime = Executors.newFixedThreadPool(3)) {
             List<Future<Set<String>>> bootstraps = new ArrayList<>();

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// second run leaves alone.
 ///
 /// `-Dmutations=100` tests more variants of each document, `-Dmutations.seed=N` others.
+@Tag("integration")
 class MutatedDocumentTest {
     private static final Path DOCUMENTS = Path.of("../cloud-config/src/test/resources/findings");
     private static final int EACH = Integer.getInteger("mutations", 1);

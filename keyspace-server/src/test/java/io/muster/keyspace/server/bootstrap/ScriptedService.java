@@ -2,6 +2,7 @@ package io.muster.keyspace.server.bootstrap;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -35,7 +36,7 @@ final class ScriptedService implements AutoCloseable {
     private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
 
     ScriptedService() {
-        this(0);
+        this(Ports.free());
     }
 
     ScriptedService(int port) {

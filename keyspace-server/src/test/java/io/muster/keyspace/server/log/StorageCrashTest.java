@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Ends a process again and again at moments of chance, with or without a loss of power and also by a force that fails,
 /// and looks whether the log remembers everything that it had said it would keep, and nothing that never was. What one
@@ -23,9 +22,6 @@ class StorageCrashTest {
     private static final long RUNS = Long.getLong("crash.seeds", 1000);
     private static final int CRASHES = 8;
     private static final int STEPS = 40;
-
-    @TempDir
-    private Path root;
 
     /// What a log may hold: the vote, where it begins, up to where it is known to be agreed on, and a number for each
     /// entry.
@@ -60,18 +56,17 @@ class StorageCrashTest {
     }
 
     @Test
-    void nothingThatWasForcedIsLostAndNothingElseAppears() throws IOException {
+    void nothingThatWasForcedIsLostAndNothingElseAppears() {
         for (long run = 0; run < RUNS; run++) {
-            long seed = Long.getLong("crash.seed", run);
-            crashAgainAndAgain(seed, root);
+            crashAgainAndAgain(Long.getLong("crash.seed", run));
         }
     }
 
-    private static void crashAgainAndAgain(long seed, Path dir) throws IOException {
+    private static void crashAgainAndAgain(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         SimulatedDisk disk = new SimulatedDisk();
         MemberInfo self = new MemberInfo(7, "m7", List.of(), List.of());
-        MemberIdentity identity = new MemberIdentity(0xC1, 7, List.of(self));
+        MemberFiles files = new SimulatedFiles(Path.of("/m7")).open(new MemberIdentity(0xC1, 7, List.of(self)));
         // Every state that the disk may hold: the last one that was forced, and those since.
         List<State> possible = new ArrayList<>(List.of(new State(new LogRecord.Vote(0, 0), 0, 0, new TreeMap<>())));
         for (int crash = 0; crash < CRASHES; crash++) {
@@ -80,8 +75,7 @@ class StorageCrashTest {
             } else {
                 disk.stopAtForce(random.nextInt(60));
             }
-            try (DataDir dataDir = DataDir.open(dir, null, identity);
-                    Storage storage = Storage.open(dataDir, disk, new SegmentSizes(4096, 16384), new Retention(2, 1))) {
+            try (Storage storage = Storage.open(files, disk, new SegmentSizes(4096, 16384), new Retention(2, 1))) {
                 State found = recovered(storage);
                 List<State> candidates = possible.stream()
                         .map(state -> state.from(found.snapshot()))
