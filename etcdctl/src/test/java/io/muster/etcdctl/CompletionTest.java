@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +32,7 @@ class CompletionTest {
         "-o json set /app/, /app/x",
         "member list /a, ''"
     })
+    @Tag("integration")
     void bashCompletesVerbsOptionsAndKeys(String typed, String offered) throws Exception {
         assertEquals(offered, complete(typed.split(" ")));
     }
@@ -58,7 +61,8 @@ class CompletionTest {
                 directory.resolve("test.bash"),
                 script.out() + "COMP_WORDS=(etcdctl \"$@\")\nCOMP_CWORD=$#\n"
                         + "COMP_LINE=\"etcdctl $*\"\nCOMP_POINT=${#COMP_LINE}\n_etcdctl\necho \"${COMPREPLY[*]}\"\n");
-        List<String> line = new ArrayList<>(List.of("bash", test.toString()));
+        Path program = Prerequisites.program("bash", "bash");
+        List<String> line = new ArrayList<>(List.of(program.toString(), test.toString()));
         line.addAll(List.of(typed));
         ProcessBuilder bash = new ProcessBuilder(line).redirectErrorStream(true);
         bash.environment().merge("PATH", directory.toString(), (path, first) -> first + ":" + path);

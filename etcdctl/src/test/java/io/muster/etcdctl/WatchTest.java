@@ -158,6 +158,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("integration")
     void interruptEndsACheckForEverWithSuccess() throws Exception {
         Process check = process("cluster-health", "-f");
         try (var lines = check.inputReader(StandardCharsets.UTF_8)) {
@@ -187,7 +188,7 @@ class WatchTest {
     }
 
     private static int ended(Process process, String signal) throws Exception {
-        new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()))
+        new ProcessBuilder("sh", "-c", "kill -" + signal + " " + process.pid())
                 .start()
                 .waitFor();
         return process.waitFor();

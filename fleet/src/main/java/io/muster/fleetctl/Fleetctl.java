@@ -44,8 +44,19 @@ public final class Fleetctl {
             PrintStream out,
             PrintStream err,
             Path machineId) {
+        return run(args, env, in, out, err, machineId, WaitClock.SYSTEM);
+    }
+
+    static int run(
+            List<String> args,
+            Map<String, String> env,
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            Path machineId,
+            WaitClock clock) {
         try {
-            int code = perform(args, new Programs(env), in, out, err, machineId);
+            int code = perform(args, new Programs(env), in, out, err, machineId, clock);
             // A list that nobody could read to its end is no success.
             return code == 0 && out.checkError() ? 1 : code;
         } catch (CommandFailure e) {
@@ -61,7 +72,13 @@ public final class Fleetctl {
     }
 
     private static int perform(
-            List<String> args, Programs programs, InputStream in, PrintStream out, PrintStream err, Path machineId)
+            List<String> args,
+            Programs programs,
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            Path machineId,
+            WaitClock clock)
             throws CommandFailure, InterruptedException {
         Arguments line = new Arguments(programs.env());
         List<String> rest = line.readLeading(Options.GLOBAL, args);
@@ -101,7 +118,7 @@ public final class Fleetctl {
         }
         refuseSurplus(line, verb.maxWords(), verb.name() + " [OPTION...] " + verb.words());
         try {
-            return verb.action().run(Session.open(line, programs, in, out, err, machineId));
+            return verb.action().run(Session.open(line, programs, in, out, err, machineId, clock));
         } catch (FleetAway e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
         } catch (IOException e) {

@@ -1,12 +1,12 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.AgentPlanner;
 import io.muster.fleet.plan.AgentTask;
 import io.muster.fleet.plan.Cluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.store.UnitStatus;
+import io.muster.fleetctl.WaitClock.Timeout;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,14 +33,14 @@ final class GlobalStart {
         if (copies.isEmpty()) {
             return;
         }
-        Deadline end = Deadline.in(LIMIT);
+        Timeout end = session.clock().start(LIMIT);
         Outcome outcome = observe(session.fleet(), copies);
-        Deadline stable = Deadline.in(STABLE);
+        Timeout stable = session.clock().start(STABLE);
         while (outcome.pending.isEmpty() ? !stable.hasPassed() : !end.hasPassed()) {
-            Thread.sleep(PAUSE);
+            session.clock().sleep(PAUSE);
             Outcome next = observe(session.fleet(), copies);
             if (!next.equals(outcome) && !end.hasPassed()) {
-                stable = Deadline.in(STABLE);
+                stable = session.clock().start(STABLE);
             }
             outcome = next;
         }

@@ -19,12 +19,19 @@ record Session(
         InputStream in,
         PrintStream out,
         PrintStream err,
-        Path machineId) {
+        Path machineId,
+        WaitClock clock) {
     static Session open(
-            Arguments line, Programs programs, InputStream in, PrintStream out, PrintStream err, Path machineId)
+            Arguments line,
+            Programs programs,
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            Path machineId,
+            WaitClock clock)
             throws CommandFailure {
         SecureShell shell = new SecureShell(line, programs);
-        return new Session(line, fleet(line, shell, err), shell, programs, in, out, err, machineId);
+        return new Session(line, fleet(line, shell, err), shell, programs, in, out, err, machineId, clock);
     }
 
     /// Whether this is the machine that runs the command. Behind a tunnel it is none of the cluster's.

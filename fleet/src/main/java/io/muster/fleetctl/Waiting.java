@@ -1,9 +1,9 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
+import io.muster.fleetctl.WaitClock.Timeout;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -21,10 +21,10 @@ final class Waiting {
     private static final int TIMEOUTS_WITHOUT_API = 10;
 
     private final Session session;
-    private final Deadline end;
+    private final Timeout end;
     private final boolean unlimited;
     private final String timeoutPrefix;
-    private final Map<String, Deadline> refused = new HashMap<>();
+    private final Map<String, Timeout> refused = new HashMap<>();
     private final Map<String, String> places = new HashMap<>();
 
     /// Begins the time of `--block-attempts`, for all units together.
@@ -37,7 +37,7 @@ final class Waiting {
         this.session = session;
         int attempts = session.line().number(Options.BLOCK_ATTEMPTS);
         this.unlimited = attempts <= 0;
-        this.end = unlimited ? Deadline.NONE : Deadline.in(ATTEMPT.multipliedBy(attempts));
+        this.end = unlimited ? () -> false : session.clock().start(ATTEMPT.multipliedBy(attempts));
     }
 
     /// A question to the API, which is asked until it has an answer.
@@ -101,7 +101,7 @@ final class Waiting {
                 .orElse("");
         if (problem.isEmpty()) {
             refused.remove(unit.name());
-        } else if (refused.computeIfAbsent(unit.name(), _ -> Deadline.in(REFUSAL))
+        } else if (refused.computeIfAbsent(unit.name(), _ -> session.clock().start(REFUSAL))
                         .hasPassed()
                 || end.hasPassed()) {
             throw new CommandFailure("Error waiting for units: unit " + unit.name() + place(unit) + ": " + problem);
@@ -117,7 +117,7 @@ final class Waiting {
             untilActive(name, false);
         }
         // A simple service is active for a moment even if its program does not exist.
-        Thread.sleep(ATTEMPT);
+        session.clock().sleep(ATTEMPT);
         for (String name : names) {
             untilActive(name, true);
         }
@@ -125,7 +125,7 @@ final class Waiting {
 
     private void untilActive(String name, boolean wasActive) throws IOException, CommandFailure, InterruptedException {
         // Before its machine reports, the last report may be of the time before the start.
-        Deadline settled = Deadline.in(ATTEMPT);
+        Timeout settled = session.clock().start(ATTEMPT);
         await(name, "active", () -> {
             StoredUnit unit = unit(name);
             Optional<UnitStatus> status = status(unit);
@@ -195,8 +195,8 @@ final class Waiting {
 
     private <T> T await(String name, String state, Question<T> question)
             throws IOException, CommandFailure, InterruptedException {
-        Deadline patience = patience();
-        Deadline explain = Deadline.in(EXPLAIN);
+        Timeout patience = patience();
+        Timeout explain = session.clock().start(EXPLAIN);
         String explained = "";
         while (true) {
             try {
@@ -206,7 +206,7 @@ final class Waiting {
                 }
                 patience = patience();
                 if (unlimited && explain.hasPassed()) {
-                    explain = Deadline.in(EXPLAIN);
+                    explain = session.clock().start(EXPLAIN);
                     explained = explain(name, explained);
                 }
             } catch (FleetAway e) {
@@ -218,7 +218,7 @@ final class Waiting {
                 String reason = "timed out waiting for unit " + name + " to report state " + state;
                 throw new CommandFailure("Error waiting for units: " + reason + "\n" + timeoutPrefix + reason);
             }
-            Thread.sleep(PAUSE);
+            session.clock().sleep(PAUSE);
         }
     }
 
@@ -233,7 +233,7 @@ final class Waiting {
     }
 
     /// How long the API may be away. It is while its keyspace elects a leader.
-    private Deadline patience() {
-        return Deadline.in(session.fleet().timeout().multipliedBy(TIMEOUTS_WITHOUT_API));
+    private Timeout patience() {
+        return session.clock().start(session.fleet().timeout().multipliedBy(TIMEOUTS_WITHOUT_API));
     }
 }

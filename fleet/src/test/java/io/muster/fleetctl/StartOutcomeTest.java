@@ -118,6 +118,7 @@ class StartOutcomeTest extends WithCluster {
             }
         };
         var out = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
-        return Fleetctl.run(List.of(args), cluster.env, InputStream.nullInputStream(), out, err, dir);
+        return Fleetctl.run(
+                List.of(args), cluster.env, InputStream.nullInputStream(), out, err, dir, new SimulatedClock());
     }
 }

@@ -13,7 +13,7 @@ class SignalsTest {
         // without a handler this one does nothing
         Signals.on("URG", arrived::countDown);
         new ProcessBuilder(
-                        "kill", "-URG", String.valueOf(ProcessHandle.current().pid()))
+                        "sh", "-c", "kill -URG " + ProcessHandle.current().pid())
                 .start()
                 .waitFor();
         assertTrue(arrived.await(10, TimeUnit.SECONDS));
