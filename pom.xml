@@ -42,6 +42,12 @@
     <classes.directory>${project.build.directory}/classes</classes.directory>
     <test-classes.directory>${project.build.directory}/test-classes</test-classes.directory>
     <skipTestCompile>false</skipTestCompile>
+    <!-- JUnit tag expressions that select a tier, for *Test and *IT classes; all tests by default -->
+    <unit.tags>any()|none()</unit.tags>
+    <it.tags>any()|none()</it.tags>
+    <!-- test JVMs that run at once, per module -->
+    <unit.forks>2</unit.forks>
+    <it.forks>3</it.forks>
     <!-- true in CI: a test whose prerequisite is missing fails instead of being skipped -->
     <muster.suites.required>false</muster.suites.required>
     <maven.compiler.release>${jdk}</maven.compiler.release>
@@ -525,6 +531,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.0</version>
+          <configuration>
+            <!-- an existing jar may be newer than the classes and still come from the other profile -->
+            <forceCreation>true</forceCreation>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -606,6 +616,8 @@
           <includes>
             <include>**/*Test.java</include>
           </includes>
+          <groups>${unit.tags}</groups>
+          <forkCount>${unit.forks}</forkCount>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
@@ -632,7 +644,6 @@
         <test-classes.directory>${project.build.directory}/quick/test-classes</test-classes.directory>
         <skipTestCompile>true</skipTestCompile>
         <skipTests>true</skipTests>
-        <skipITs>true</skipITs>
       </properties>
     </profile>
 

@@ -51,7 +51,10 @@ dump() {
     "$jdk/bin/java" -cp "$classes" io.muster.bench.Undated "$1.1" "$1.2" "$image/cds/$1.jsa"
 }
 
-dump servers
+# The server archive takes as long as the others together.
+dump servers &
+trap 'wait; rm -rf "$work"' EXIT
 (. launch/etcdctl.sh && dump etcdctl)
 (. launch/check.sh && dump check)
 (. launch/fleet.sh && dump fleet)
+wait $!

@@ -91,7 +91,13 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <groups>${it.tags}</groups>
+          <forkCount>${it.forks}</forkCount>
+          <!-- these JVMs mostly wait for other processes -->
+          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
+            <muster.suites.required>${muster.suites.required}</muster.suites.required>
             <muster.image>${project.basedir}/../dist/target/muster</muster.image>
             <muster.sources>${project.basedir}/..</muster.sources>
           </systemPropertyVariables>

@@ -43,6 +43,9 @@ class BuildScriptsTest {
                 "machine",
                 "test",
                 "test -pl dist -am",
+                "test --all",
+                "test --integration -Dtest=X",
+                "setup",
                 "upgrade HEAD",
                 "demo",
                 "demo --check",
@@ -72,7 +75,14 @@ class BuildScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"build", "test -pl dist -am -Dtest=X", "bench tls --rounds 2", "chaos --seed -5 --recipes"})
+    @ValueSource(strings = {"test --all=false", "test --system --integration"})
+    void ambiguousTierIsRefused(String job) {
+        assertEquals(2, run("muster " + job).exitCode());
+        assertFalse(Files.exists(directory.resolve("started")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"build", "test --all -pl dist -am -Dtest=X", "bench tls --rounds 2", "chaos --seed -5 --recipes"})
     void validCommandLineStartsTheJob(String job) {
         run("muster " + job);
 

@@ -10,10 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One round of the fault harness, and the proof that it would notice. With another seed and more time:
 /// `./muster chaos`.
+@Tag("system")
 class ChaosIT {
     private static final Duration LIMIT = Duration.ofMinutes(15);
 

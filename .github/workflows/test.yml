@@ -1,0 +1,28 @@
+name: test
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+jobs:
+  all:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    container:
+      # The tests use Debian's packages, and run a Docker engine, systemd and network namespaces.
+      image: debian:12
+      options: --privileged --init
+      # Docker's storage driver cannot use the container's overlay file system.
+      volumes: [/tmp]
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven
+      - uses: actions/checkout@v4
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: "25"
+          cache: maven
+      - run: ./muster setup
+      - run: ./muster test --all

@@ -1,0 +1,35 @@
+# Called by ./muster setup: installs what `./muster test --all`, the benchmarks and `./muster package` need.
+set -eu
+packages="chromium chromium-driver curl dbus-daemon debootstrap docker.io docker-compose etcd-client etcd-discovery
+    etcd-server iproute2 nginx-light openssh-client openssh-server openssl procps python3 python3-etcd python3-idna ruby
+    squashfs-tools strace systemd time vagrant wrk xz-utils"
+
+fail() {
+    echo "./muster setup: $*" >&2
+    exit 1
+}
+
+is_installed() {
+    # Debian's Docker packages conflict with those from Docker itself, so keep what is there.
+    case $1 in
+    docker.io) command -v dockerd >/dev/null && command -v docker >/dev/null && return ;;
+    docker-compose) command -v docker-compose >/dev/null && return ;;
+    nginx-light) command -v nginx >/dev/null && return ;;
+    esac
+    [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
+}
+
+# shellcheck disable=SC2086 # a list of packages
+command -v apt-get >/dev/null || fail "apt-get not found. Use Debian 12, or install the equivalents of:" $packages
+missing=
+for package in $packages; do
+    is_installed "$package" || missing="$missing $package"
+done
+if [ -n "$missing" ]; then
+    [ "$(id -u)" = 0 ] || fail "run it as root to install:$missing"
+    echo "installing:$missing"
+    # shellcheck disable=SC2086 # a list of packages
+    sh dist/install-packages.sh /usr/sbin/policy-rc.d $missing
+fi
+sh dist/debian.sh cloud-init >/dev/null
+echo "ready for ./muster test --all"
