@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -28,6 +29,8 @@ class ArchitectureTest {
     private static final String WALL_CLOCK = "java\\.time\\.\\w+\\.(now|system\\w*)|java\\.lang\\.System\\.currentTimeMillis";
 
     private static final JavaClasses CLASSES = Reactor.mainClasses();
+    private static final Map<String, String> MODULE_OF_CLASS =
+            CLASSES.stream().collect(Collectors.toMap(JavaClass::getName, Reactor::moduleOf));
     private static final ModuleDiagram DIAGRAM = ModuleDiagram.read(Reactor.ROOT.resolve("docs/ARCHITECTURE.md"));
     private static final DescribedPredicate<JavaClass> CORE =
             in("keyspace", "cloud-config").or(resideInAnyPackage("io.muster.fleet.."));
@@ -153,7 +156,7 @@ class ArchitectureTest {
 
     private static DescribedPredicate<JavaClass> in(String... modules) {
         List<String> names = List.of(modules);
-        return describe("are in " + names, type -> names.contains(Reactor.moduleOf(type)));
+        return describe("are in " + names, type -> names.contains(MODULE_OF_CLASS.getOrDefault(type.getName(), "")));
     }
 
     private static void forbid(DescribedPredicate<? super JavaClass> from, DescribedPredicate<? super JavaClass> to) {

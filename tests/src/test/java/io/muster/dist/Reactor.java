@@ -37,16 +37,11 @@ final class Reactor {
                 .importPackages("io.muster");
     }
 
-    /// The module that a class was built in; empty for a library's class.
+    /// The module that a class was built in.
     static String moduleOf(JavaClass type) {
-        return type.getName().startsWith("io.muster.")
-                ? type.getSource().map(source -> moduleOf(source.getUri())).orElse("")
-                : "";
-    }
-
-    private static String moduleOf(URI location) {
-        URI file = URI.create(location.toString().replaceFirst("^jar:", ""));
-        return ROOT.relativize(Path.of(file)).getName(0).toString();
+        String location = type.getSource().orElseThrow().getUri().toString();
+        Path file = Path.of(URI.create(location.replaceFirst("^jar:", "")));
+        return ROOT.relativize(file).getName(0).toString();
     }
 
     private static Set<String> select(Path module, String expression) {
