@@ -93,6 +93,8 @@
         <configuration>
           <groups>${it.tags}</groups>
           <forkCount>${it.forks}</forkCount>
+          <!-- the same suites overlap in every run -->
+          <runOrder>alphabetical</runOrder>
           <!-- these JVMs mostly wait for other processes -->
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           <trimStackTrace>false</trimStackTrace>
