@@ -2,7 +2,6 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Dialer;
 import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.HttpRequest;
@@ -54,7 +53,7 @@ record ServiceCheck(String how, Duration limit, TlsOptions tls) {
         Endpoint endpoint = server(how);
         try {
             // the cluster's password is none of the service's business
-            Cluster service = new Cluster(List.of(endpoint), new Dialer(limit, tls), limit, null, Cluster.Trace.NONE);
+            Cluster service = new Cluster(List.of(endpoint), limit, tls, limit, null, Cluster.Trace.NONE);
             int status = service.askOne(endpoint, HttpRequest.get(path < 0 ? "/" : how.substring(path)))
                     .status();
             return status < 400 ? "" : how + " answers " + status;

@@ -2,7 +2,6 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Dialer;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.Node;
 import java.time.Duration;
@@ -19,7 +18,8 @@ final class Session {
         this.terminal = terminal;
         this.cluster = new Cluster(
                 options.endpoints(),
-                new Dialer(options.timeout(), options.tls()),
+                options.timeout(),
+                options.tls(),
                 options.totalTimeout(),
                 options.credentials(),
                 options.debug()

@@ -2,7 +2,6 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Dialer;
 import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.TlsOptions;
@@ -136,7 +135,8 @@ final class V3Commands {
         }
         return new Cluster(
                 endpoints,
-                new Dialer(line.duration(DIAL_TIMEOUT), tls),
+                line.duration(DIAL_TIMEOUT),
+                tls,
                 line.duration(DIAL_TIMEOUT),
                 GlobalOptions.credentials(optionOrVariable(line, USER), terminal),
                 Cluster.Trace.NONE);

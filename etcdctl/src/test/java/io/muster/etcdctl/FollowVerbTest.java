@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Dialer;
 import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.keyspace.Command;
@@ -82,7 +81,8 @@ class FollowVerbTest {
         Duration patience = Duration.ofSeconds(20);
         return new OldServer(new Cluster(
                 List.of(Endpoint.parse(member.url())),
-                new Dialer(patience, new TlsOptions("", "", "")),
+                patience,
+                new TlsOptions("", "", ""),
                 patience,
                 null,
                 Cluster.Trace.NONE));

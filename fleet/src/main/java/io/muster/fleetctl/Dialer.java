@@ -1,7 +1,9 @@
 package io.muster.fleetctl;
 
+import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.http.Connection;
 import io.muster.etcdctl.http.Deadline;
+import io.muster.etcdctl.http.TcpDialer;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
@@ -12,11 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// The dialer of connections to a server, directly or through a tunnel.
 final class Dialer {
     private final Endpoint endpoint;
+    // Null unless the server listens on a unix socket.
+    private final @Nullable Path socket;
     private final SecureShell shell;
     private final @Nullable SSLSocketFactory secureSockets;
 
     Dialer(Arguments line, SecureShell shell, String url) throws CommandFailure {
-        this.endpoint = Endpoint.parse(url);
+        boolean local = url.startsWith("unix://") || url.startsWith("file://");
+        this.socket = local ? Path.of(url.substring("unix://".length())) : null;
+        this.endpoint = local ? Endpoint.parse("localhost") : remote(url);
         this.shell = shell;
         this.secureSockets = endpoint.secure() ? secureSockets(line) : null;
         if (secureSockets != null && shell.hasTunnel()) {
@@ -25,12 +31,40 @@ final class Dialer {
     }
 
     Connection dial(Deadline limit) throws IOException, CommandFailure {
-        return shell.hasTunnel() ? endpoint.connectThrough(shell) : endpoint.connect(limit, secureSockets);
+        if (socket != null) {
+            return shell.hasTunnel() ? shell.forwardTo(socket) : StreamConnection.to(socket);
+        }
+        return shell.hasTunnel()
+                ? shell.forwardTo(authority())
+                : Connection.of(TcpDialer.dial(endpoint.host(), endpoint.port(), secureSockets, limit));
     }
 
     /// The value of a `Host` header.
     String authority() {
-        return endpoint.authority();
+        String host = endpoint.host();
+        return socket != null ? host : (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + endpoint.port();
+    }
+
+    private static Endpoint remote(String url) throws CommandFailure {
+        int colon = url.indexOf("://");
+        if (colon <= 0) {
+            throw new CommandFailure("Unable to initialize client: URL scheme undefined\n\"" + url
+                    + "\" needs one: unix:///var/run/fleet.sock or http://HOST:PORT");
+        }
+        if (!url.startsWith("http://") && !url.startsWith("https://")) {
+            throw new CommandFailure("Unable to initialize client: URL scheme \"" + url.substring(0, colon)
+                    + "\" is not supported: use unix, http or https");
+        }
+        try {
+            // The zone of an IPv6 address is written with a bare percent sign.
+            Endpoint parsed = Endpoint.parse(url.replace("%", "%25"));
+            if (parsed.port() > 0 && !parsed.authority().endsWith(":")) {
+                return new Endpoint(url, parsed.secure(), parsed.host().replace("%25", "%"), parsed.port());
+            }
+        } catch (IllegalArgumentException _) {
+            // reported below, like port 0
+        }
+        throw new CommandFailure("Unable to initialize client: \"" + url + "\" has no valid host and port");
     }
 
     private static SSLSocketFactory secureSockets(Arguments line) throws CommandFailure {

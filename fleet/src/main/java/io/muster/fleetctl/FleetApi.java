@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.etcdctl.cluster.MemberUnreachable;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.fleet.api.ApiJson;
 import io.muster.fleet.api.Printout;
@@ -220,7 +221,8 @@ final class FleetApi implements Fleet {
         try {
             return to.send(method, "/fleet/v1" + target, headers, body);
         } catch (IOException e) {
-            throw new FleetAway(AWAY.formatted(e.getMessage()));
+            boolean unknown = !method.equals("GET") && !(e instanceof MemberUnreachable);
+            throw new FleetAway((unknown ? FleetAway.UNKNOWN_OUTCOME : AWAY).formatted(e.getMessage()));
         }
     }
 

@@ -12,6 +12,7 @@ import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
 import io.muster.keyspace.Key;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -118,6 +119,8 @@ final class FleetKeyspace implements Fleet {
     private static <T> T ask(Supplier<T> question) throws IOException {
         try {
             return question.get();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         } catch (KeyspaceUnavailable e) {
             throw new FleetAway(AWAY.formatted(e.getMessage()));
         } catch (IllegalArgumentException e) {

@@ -1,5 +1,11 @@
 package io.muster.fleetctl;
 
+import io.muster.etcdctl.cluster.ClusterUnavailable;
+import io.muster.etcdctl.cluster.Failover;
+import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.cluster.MemberUnreachable;
+import io.muster.etcdctl.cluster.Transport;
+import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.fleet.store.KeyspaceAnswer;
 import io.muster.fleet.store.KeyspaceUnavailable;
@@ -12,37 +18,60 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.wire.V2Request;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The members of a keyspace, for a few requests. Each goes to the first that answers.
-record KeyspaceMembers(List<Server> members) implements SharedKeyspace {
+/// fleetctl's view of etcd. Its writes are not idempotent: a repeated one could undo another user's change.
+final class KeyspaceMembers implements SharedKeyspace, Transport<Server, RuntimeException> {
     private static final Map<String, String> FORM = Map.of("Content-Type", "application/x-www-form-urlencoded");
+
+    private final Failover<Server, RuntimeException> failover;
+
+    KeyspaceMembers(List<Server> members) {
+        this.failover = new Failover<>(members, 0, this);
+    }
 
     @Override
     public Outcome submit(KeyCommand command) {
-        return send(V2Request.of(command));
+        return ask(V2Request.of(command));
     }
 
     @Override
     public Optional<Node> read(Key key) {
-        Outcome outcome = send(V2Request.of(new Read(key, true, true, Read.Consistency.LINEARIZABLE)));
+        Outcome outcome = ask(V2Request.of(new Read(key, true, true, Read.Consistency.LINEARIZABLE)));
         return outcome instanceof Event event ? Optional.of(event.node()) : Optional.empty();
     }
 
-    private Outcome send(V2Request request) {
-        String fault = "";
-        for (Server member : members) {
-            try {
-                String form = request.form();
-                HttpResponse answer =
-                        member.send(request.method(), request.target(), form.isEmpty() ? Map.of() : FORM, form);
-                return KeyspaceAnswer.read(member.dialer().authority(), answer.body());
-            } catch (IOException | CommandFailure | KeyspaceUnavailable e) {
-                fault = String.valueOf(e.getMessage());
+    @Override
+    public HttpResponse send(Server member, HttpRequest request, Deadline deadline) throws IOException {
+        int status = 0;
+        try {
+            String form = request.body();
+            HttpResponse answer =
+                    member.send(request.method(), request.target(), form.isEmpty() ? Map.of() : FORM, form);
+            status = answer.status();
+            if (status >= 300 || answer.index() == 0) {
+                // throws for a server without the v2 API, so that the next endpoint is tried
+                KeyspaceAnswer.read(answer.source(), answer.body());
             }
+            return answer;
+        } catch (CommandFailure | KeyspaceUnavailable e) {
+            String message = String.valueOf(e.getMessage());
+            // A tunnel that did not start, a redirect and a 4xx response have changed nothing.
+            throw status / 100 == 2 || status >= 500 ? new IOException(message, e) : new MemberUnreachable(message);
         }
-        throw new KeyspaceUnavailable(fault);
+    }
+
+    private Outcome ask(V2Request request) {
+        try {
+            HttpResponse answer = failover.ask(HttpRequest.of(request), Deadline.NONE);
+            return KeyspaceAnswer.read(answer.source(), answer.body());
+        } catch (ClusterUnavailable e) {
+            throw e.isOutcomeUnknown()
+                    ? new UncheckedIOException(new FleetAway(FleetAway.UNKNOWN_OUTCOME.formatted(e.lastError())))
+                    : new KeyspaceUnavailable(e.lastError());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.etcdctl.cluster.MemberUnreachable;
 import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.http.HttpExchange;
 import io.muster.etcdctl.http.HttpMessage;
@@ -28,11 +29,13 @@ record Server(Dialer dialer, Duration timeout, @Nullable PrintStream trace) {
         }
         HttpMessage message = new HttpMessage(method, target, dialer.authority(), headers, body, !body.isEmpty());
         Deadline limit = Deadline.in(timeout);
+        boolean connected = false;
         try (HttpExchange exchange = new HttpExchange(dialer.dial(limit))) {
+            connected = true;
             return exchange.run(message, limit, limit);
         } catch (IOException e) {
-            throw new IOException(
-                    limit.hasPassed() ? "no answer within " + timeout.toMillis() / 1000.0 + " s" : Reason.of(e), e);
+            String reason = limit.hasPassed() ? "no answer within " + timeout.toMillis() / 1000.0 + " s" : Reason.of(e);
+            throw connected ? new IOException(reason, e) : new MemberUnreachable(reason);
         }
     }
 

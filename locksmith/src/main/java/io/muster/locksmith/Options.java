@@ -3,7 +3,6 @@ package io.muster.locksmith;
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.cluster.Dialer;
 import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.TlsOptions;
@@ -64,7 +63,8 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
             TlsOptions tls = new TlsOptions(text(CERT_FILE), text(KEY_FILE), text(CA_FILE));
             return new Cluster(
                     endpoints,
-                    new Dialer(TIMEOUT, tls),
+                    TIMEOUT,
+                    tls,
                     TOTAL_TIMEOUT,
                     text(USERNAME).isEmpty() ? null : new Credentials(text(USERNAME), text(PASSWORD)),
                     Booleans.parseLenient(text(DEBUG)).orElse(false)

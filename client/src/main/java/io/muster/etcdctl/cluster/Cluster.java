@@ -1,31 +1,30 @@
 package io.muster.etcdctl.cluster;
 
+import io.muster.etcdctl.http.Connection;
 import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.http.HttpExchange;
 import io.muster.etcdctl.http.HttpResponse;
+import io.muster.etcdctl.http.TcpDialer;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// The members of the cluster, and the transport to them.
-///
-/// A read is retried at the next member until one answers. A change is retried only if no member can have
-/// received it, or if a second one does no harm. After other changes without an answer the outcome is unknown, and
-/// only the user may repeat them. Any thread may ask.
-public final class Cluster {
+/// The v2 client of command-line programs: [Failover] over plain sockets, one for each request. Thread-safe.
+public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private static final int REDIRECTS_MAX = 10;
 
-    private final Dialer dialer;
+    private final Duration timeout;
+    private final TlsOptions tls;
     private final Duration totalTimeout;
     private final @Nullable Credentials credentials;
     private final Trace trace;
-    private volatile List<Endpoint> endpoints;
-    private volatile int first;
+    private volatile Failover<Endpoint, CommandFailure> failover;
+    private volatile @Nullable SSLSocketFactory secureSockets;
 
     /// An observer of each request before it is sent.
     public interface Trace {
@@ -34,23 +33,26 @@ public final class Cluster {
         void sending(HttpRequest request, Endpoint endpoint);
     }
 
+    /// @param timeout for connecting to one member, and again for its response headers
     public Cluster(
             List<Endpoint> endpoints,
-            Dialer dialer,
+            Duration timeout,
+            TlsOptions tls,
             Duration totalTimeout,
             @Nullable Credentials credentials,
             Trace trace) {
-        this.endpoints = List.copyOf(endpoints);
-        this.dialer = dialer;
+        this.timeout = timeout;
+        this.tls = tls;
         this.totalTimeout = totalTimeout;
         this.credentials = credentials;
         this.trace = trace;
+        this.failover = new Failover<>(endpoints, 0, this);
     }
 
     /// The endpoints, as given or learned.
     public String list(String separator) {
         StringJoiner urls = new StringJoiner(separator);
-        for (Endpoint endpoint : endpoints) {
+        for (Endpoint endpoint : failover.endpoints()) {
             urls.add(endpoint.url());
         }
         return urls.toString();
@@ -59,53 +61,35 @@ public final class Cluster {
     /// Uses the endpoints that a member reported. The member that has just answered stays the first choice if it
     /// is among them.
     public void replaceEndpoints(List<Endpoint> learned) {
-        String proven = endpoints.get(first).url();
-        endpoints = List.copyOf(learned);
-        first = 0;
-        for (int i = 0; i < endpoints.size(); i++) {
-            if (endpoints.get(i).url().equals(proven)) {
-                first = i;
-            }
+        String proven = failover.preferred().url();
+        int first = learned.size() - 1;
+        while (first > 0 && !learned.get(first).url().equals(proven)) {
+            first--;
         }
+        failover = new Failover<>(learned, first, this);
     }
 
     /// The first answer of any member, whatever its content.
     public HttpResponse ask(HttpRequest request) throws ClusterUnavailable, CommandFailure {
-        Deadline allBefore = request.longPoll() ? Deadline.NONE : Deadline.in(totalTimeout);
-        List<String> attempts = new ArrayList<>();
-        int begin = first;
-        for (int i = 0; i < endpoints.size(); i++) {
-            int at = (begin + i) % endpoints.size();
-            Endpoint endpoint = endpoints.get(at);
-            try {
-                HttpResponse reply = follow(endpoint, request, allBefore);
-                // Status 501 is no fault of this member: no member supports the request.
-                if (reply.status() / 100 != 5 || reply.status() == 501) {
-                    first = at;
-                    return reply;
-                }
-                attempts.add(serverFault(endpoint, reply.status()));
-            } catch (MemberUnreachable e) {
-                attempts.add(String.valueOf(e.getMessage()));
-                continue;
-            } catch (SocketTimeoutException e) {
-                attempts.add("client: endpoint " + endpoint.url() + " exceeded header timeout");
-            } catch (IOException e) {
-                attempts.add("client: endpoint " + endpoint.url() + ": " + Reason.of(e));
-            }
-            if (!request.repeatable()) {
-                throw new ClusterUnavailable(attempts, true);
-            }
-            if (allBefore.hasPassed()) {
-                break;
-            }
-        }
-        throw new ClusterUnavailable(attempts, false);
+        return failover.ask(request, request.longPoll() ? Deadline.NONE : Deadline.in(totalTimeout));
     }
 
     /// The answer of one member, without following redirects.
     public HttpResponse askOne(Endpoint endpoint, HttpRequest request) throws IOException, CommandFailure {
-        return send(endpoint, request, Deadline.in(totalTimeout));
+        return exchange(endpoint, request, Deadline.in(totalTimeout));
+    }
+
+    @Override
+    public HttpResponse send(Endpoint endpoint, HttpRequest request, Deadline deadline)
+            throws IOException, CommandFailure {
+        try {
+            return follow(endpoint, request, deadline);
+        } catch (MemberUnreachable e) {
+            throw e;
+        } catch (IOException e) {
+            String reason = e instanceof SocketTimeoutException ? " exceeded header timeout" : ": " + Reason.of(e);
+            throw new IOException("client: endpoint " + endpoint.url() + reason, e);
+        }
     }
 
     // A member of 0.4 redirects a change to the leader, and has not applied it.
@@ -115,7 +99,7 @@ public final class Cluster {
         HttpRequest asked = request;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             trace.sending(asked, target);
-            HttpResponse reply = send(target, asked, allBefore);
+            HttpResponse reply = exchange(target, asked, allBefore);
             String location = reply.header("location");
             if (reply.status() / 100 != 3 || location.isEmpty()) {
                 return reply;
@@ -133,15 +117,30 @@ public final class Cluster {
         throw new IOException("too many redirects");
     }
 
-    private HttpResponse send(Endpoint endpoint, HttpRequest request, Deadline allBefore)
+    private HttpResponse exchange(Endpoint endpoint, HttpRequest request, Deadline allBefore)
             throws IOException, CommandFailure {
-        try (HttpExchange exchange = new HttpExchange(dialer.dial(endpoint, allBefore))) {
-            Deadline headBefore = request.longPoll() ? Deadline.NONE : Deadline.in(dialer.timeout());
+        try (HttpExchange exchange = new HttpExchange(dial(endpoint, allBefore))) {
+            Deadline headBefore = request.longPoll() ? Deadline.NONE : Deadline.in(timeout);
             return exchange.run(request.message(endpoint, credentials), headBefore, allBefore);
         }
     }
 
-    private static String serverFault(Endpoint endpoint, int status) {
+    private Connection dial(Endpoint endpoint, Deadline deadline) throws MemberUnreachable, CommandFailure {
+        if (endpoint.secure() && secureSockets == null) {
+            // Reading files must not use up the member's time.
+            secureSockets = tls.context().getSocketFactory();
+        }
+        Deadline limit = Deadline.in(timeout).earlier(deadline);
+        try {
+            return Connection.of(
+                    TcpDialer.dial(endpoint.host(), endpoint.port(), endpoint.secure() ? secureSockets : null, limit));
+        } catch (IOException e) {
+            throw new MemberUnreachable(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public String serverError(Endpoint endpoint, int status) {
         return switch (status) {
             case 500, 503 -> "client: etcd member " + endpoint.url() + " has no leader";
             default -> "client: etcd member " + endpoint.url() + " returns server error [" + status + "]";

@@ -1,20 +1,37 @@
 package io.muster.etcdctl.cluster;
 
+import io.muster.etcdctl.http.HttpResponse;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// No member answered a request.
 public final class ClusterUnavailable extends Exception {
     private final List<String> attempts;
     private final boolean maybeDone;
+    private final @Nullable HttpResponse serverError;
 
     /// Reports all attempts.
     ///
     /// @param attempts the error of each member, in the order of the attempts
     /// @param maybeDone whether a change was sent, so that its outcome is unknown
-    ClusterUnavailable(List<String> attempts, boolean maybeDone) {
+    ClusterUnavailable(List<String> attempts, boolean maybeDone, @Nullable HttpResponse serverError) {
         super("client: etcd cluster is unavailable or misconfigured");
         this.attempts = List.copyOf(attempts);
         this.maybeDone = maybeDone;
+        this.serverError = serverError;
+    }
+
+    public String lastError() {
+        return attempts.getLast();
+    }
+
+    public boolean isOutcomeUnknown() {
+        return maybeDone;
+    }
+
+    /// The 5xx response to the last attempt; null when it had no response.
+    public @Nullable HttpResponse serverError() {
+        return serverError;
     }
 
     /// The error of a command on keys.

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param contentType empty when there is no body
 /// @param body percent-encoded or JSON
 /// @param shownBody the body for the output of `--debug`
-/// @param longPoll whether the answer may take any time, like that of a watch
-/// @param repeatable whether the request can be repeated after an unknown outcome
+/// @param longPoll whether the answer may take any time, like that of a watch; pooled transports stream its body
+/// @param idempotent whether the request can be repeated after an unknown outcome
 public record HttpRequest(
         String method,
         String target,
@@ -22,7 +22,7 @@ public record HttpRequest(
         String body,
         String shownBody,
         boolean longPoll,
-        boolean repeatable) {
+        boolean idempotent) {
     public static HttpRequest get(String target) {
         return new HttpRequest("GET", target, "", "", "", false, true);
     }
@@ -59,7 +59,7 @@ public record HttpRequest(
 
     /// The same request with another body for `--debug`, which hides a secret.
     public HttpRequest showing(String text) {
-        return new HttpRequest(method, target, contentType, body, text, longPoll, repeatable);
+        return new HttpRequest(method, target, contentType, body, text, longPoll, idempotent);
     }
 
     /// The same request, of which a second one does no harm.
@@ -69,7 +69,7 @@ public record HttpRequest(
 
     /// The same request with another path and query.
     HttpRequest to(String otherTarget) {
-        return new HttpRequest(method, otherTarget, contentType, body, shownBody, longPoll, repeatable);
+        return new HttpRequest(method, otherTarget, contentType, body, shownBody, longPoll, idempotent);
     }
 
     /// The request as it is sent to one member.

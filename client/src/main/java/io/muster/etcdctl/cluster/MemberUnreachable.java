@@ -2,9 +2,9 @@ package io.muster.etcdctl.cluster;
 
 import java.io.IOException;
 
-/// No connection to a member was possible, so it has not received the request.
+/// A member certainly has not applied a request, usually because no connection was possible.
 public final class MemberUnreachable extends IOException {
-    MemberUnreachable(String message) {
+    public MemberUnreachable(String message) {
         super(message);
     }
 }

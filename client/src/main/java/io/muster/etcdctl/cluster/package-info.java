@@ -1,4 +1,4 @@
-/// The members of a cluster as a command line asks them, and what it says when they do not answer.
+/// The v2 client: endpoints, requests and failover.
 @NullMarked
 package io.muster.etcdctl.cluster;
 

@@ -43,7 +43,7 @@ public final class HttpExchange implements AutoCloseable {
             headers = readHeaders();
         }
         deadline = allBefore;
-        return new HttpResponse(status, headers, readBody(status, headers));
+        return new HttpResponse(message.host(), status, headers, readBody(status, headers));
     }
 
     @Override

@@ -19,8 +19,9 @@ public record HttpMessage(
                 .append(" HTTP/1.1\r\nHost: ")
                 .append(host);
         text.append("\r\nConnection: close\r\n");
-        headers.forEach(
-                (name, value) -> text.append(name).append(": ").append(value).append("\r\n"));
+        for (Map.Entry<String, String> header : headers.entrySet()) {
+            text.append(header.getKey()).append(": ").append(header.getValue()).append("\r\n");
+        }
         byte[] content = body.getBytes(StandardCharsets.UTF_8);
         if (hasLength) {
             text.append("Content-Length: ").append(content.length).append("\r\n");

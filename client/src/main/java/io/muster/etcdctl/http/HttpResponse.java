@@ -1,19 +1,41 @@
 package io.muster.etcdctl.http;
 
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The HTTP response of a member.
 public final class HttpResponse {
+    private final String source;
     private final int status;
     private final Map<String, String> headers;
     private final byte[] body;
+    private @Nullable InputStream stream;
 
-    /// Creates a response. Header names are in lower case.
-    HttpResponse(int status, Map<String, String> headers, byte[] body) {
+    /// A complete response. Header names are in lower case.
+    public HttpResponse(String source, int status, Map<String, String> headers, byte[] body) {
+        this.source = source;
         this.status = status;
         this.headers = Map.copyOf(headers);
         this.body = body;
+    }
+
+    /// A response whose body is still arriving, and is available only from [#stream].
+    public HttpResponse(String source, int status, Map<String, String> headers, InputStream stream) {
+        this(source, status, headers, new byte[0]);
+        this.stream = stream;
+    }
+
+    /// The host or URL that responded, for messages.
+    public String source() {
+        return source;
+    }
+
+    /// The body as it arrives. Closing it early aborts the request.
+    public InputStream stream() {
+        return stream == null ? new ByteArrayInputStream(body) : stream;
     }
 
     public int status() {

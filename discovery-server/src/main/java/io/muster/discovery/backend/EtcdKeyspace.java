@@ -1,5 +1,12 @@
 package io.muster.discovery.backend;
 
+import io.muster.etcdctl.cluster.ClusterUnavailable;
+import io.muster.etcdctl.cluster.Failover;
+import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.cluster.MemberUnreachable;
+import io.muster.etcdctl.cluster.Transport;
+import io.muster.etcdctl.http.Deadline;
+import io.muster.etcdctl.http.HttpResponse;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
@@ -24,33 +31,28 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The keyspace of an etcd, over HTTP.
 ///
-/// A request goes to the member that answered last, or to the next one if that cannot be reached. A read is
-/// retried elsewhere even when an answer breaks off. A write is not, since it may have been made. Its outcome is
-/// then a failure with [ErrorCode#RAFT_INTERNAL], like every unknown one.
-final class EtcdKeyspace implements EtcdApi {
+/// A write whose outcome is unknown is not repeated, and fails with [ErrorCode#RAFT_INTERNAL].
+final class EtcdKeyspace implements EtcdApi, Transport<URI, InterruptedException> {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdKeyspace.class);
     private static final Duration READ_LIMIT = Duration.ofSeconds(4);
     // By default, an etcd reports a failed write after 5 s and two elections, 7 s in all.
     private static final Duration WRITE_LIMIT = Duration.ofSeconds(8);
-    private static final String CLUSTER_ID = "X-Etcd-Cluster-Id";
-    private static final String FORM = "application/x-www-form-urlencoded";
+    private static final String CLUSTER_ID = "x-etcd-cluster-id";
 
-    private final List<URI> urls;
     private final WebClient http;
-    private final AtomicInteger preferred = new AtomicInteger();
+    private final Failover<URI, InterruptedException> failover;
     private volatile long clusterId;
     private volatile RaftStatus status = new RaftStatus(MemberRole.FOLLOWER, 0, 0, 0);
     private volatile long index;
 
     EtcdKeyspace(List<URI> urls, WebClient http) {
-        this.urls = List.copyOf(urls);
         this.http = http;
+        this.failover = new Failover<>(urls, 0, this);
     }
 
     /// Whether the etcd has this API.
@@ -62,23 +64,16 @@ final class EtcdKeyspace implements EtcdApi {
     }
 
     Presence presence() {
-        for (URI url : urls) {
-            try {
-                WebResponse<byte[]> answer = http.send(
-                        WebRequest.get(URI.create(url + "/v2/keys/_etcd")).within(READ_LIMIT));
-                if (answer.status() < 500) {
-                    // Without this API, nothing is served at its paths; with it, each answer names the cluster.
-                    boolean off = answer.status() == 404 && answer.header(CLUSTER_ID) == null;
-                    return off ? Presence.OFF : Presence.THERE;
-                }
-            } catch (RequestFailure e) {
-                preferNext(url, e.reason());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return Presence.SILENT;
-            }
+        try {
+            HttpResponse answer = failover.ask(HttpRequest.get("/v2/keys/_etcd"), Deadline.NONE);
+            // Without this API, nothing is served at its paths; with it, each answer names the cluster.
+            return answer.status() == 404 && answer.header(CLUSTER_ID).isEmpty() ? Presence.OFF : Presence.THERE;
+        } catch (ClusterUnavailable e) {
+            return Presence.SILENT;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Presence.SILENT;
         }
-        return Presence.SILENT;
     }
 
     @Override
@@ -93,12 +88,12 @@ final class EtcdKeyspace implements EtcdApi {
 
     @Override
     public CompletableFuture<Outcome> submit(KeyCommand command) {
-        return send(V2Request.of(command), false);
+        return askAsync(V2Request.of(command));
     }
 
     @Override
     public CompletableFuture<Outcome> get(Read read) {
-        return send(V2Request.of(read), true);
+        return askAsync(V2Request.of(read));
     }
 
     /// Waits for the head of the first answer, which contains the index.
@@ -113,25 +108,30 @@ final class EtcdKeyspace implements EtcdApi {
     }
 
     /// Sends a long poll, and waits for the head of its answer.
-    WebResponse<InputStream> openWait(V2Request wait) throws IOException, InterruptedException {
-        IOException last = new IOException("no address to ask at");
-        int first = preferred.get();
-        for (int i = 0; i < urls.size(); i++) {
-            URI url = urls.get((first + i) % urls.size());
-            try {
-                WebResponse<InputStream> answer = http.open(request(url, wait));
-                if (answer.status() < 500) {
-                    updateStatus(answer);
-                    return answer;
-                }
-                answer.body().close();
-                last = new IOException(url + " answered " + answer.status());
-            } catch (IOException e) {
-                last = e;
+    HttpResponse openWait(WatchRequest wait) throws ClusterUnavailable, InterruptedException {
+        return updateStatus(failover.ask(HttpRequest.hold(V2Request.of(wait).target()), Deadline.NONE));
+    }
+
+    @Override
+    public HttpResponse send(URI url, HttpRequest request, Deadline deadline) throws IOException, InterruptedException {
+        URI target = URI.create(url + request.target());
+        WebRequest web = WebRequest.of(request.method(), target, request.contentType(), request.body());
+        try {
+            if (request.longPoll()) {
+                WebResponse<InputStream> head = http.open(web);
+                return new HttpResponse(url.toString(), head.status(), head.headers(), head.body());
             }
-            preferNext(url, String.valueOf(last.getMessage()));
+            WebResponse<byte[]> all = http.send(web.within(request.idempotent() ? READ_LIMIT : WRITE_LIMIT));
+            return new HttpResponse(url.toString(), all.status(), all.headers(), all.body());
+        } catch (RequestFailure e) {
+            String message = url + ": " + e.reason();
+            throw e.isSent() ? new IOException(message, e) : new MemberUnreachable(message);
         }
-        throw last;
+    }
+
+    @Override
+    public void abandoned(URI url, String reason) {
+        LOG.warn("no answer from etcd url={} reason={}", url, reason.replace(url + ": ", ""));
     }
 
     /// The outcome in an answer.
@@ -154,76 +154,43 @@ final class EtcdKeyspace implements EtcdApi {
         }
     }
 
-    private CompletableFuture<Outcome> send(V2Request command, boolean repeatable) {
+    static Failure unavailable(String reason) {
+        return new Failure(ErrorCode.RAFT_INTERNAL, "no answer from the etcd with the tokens" + reason, 0);
+    }
+
+    private CompletableFuture<Outcome> askAsync(V2Request request) {
         return CompletableFuture.supplyAsync(
-                () -> sendToAny(command, repeatable), Thread.ofVirtual().name("etcd request")::start);
+                () -> ask(request), Thread.ofVirtual().name("etcd request")::start);
     }
 
-    private Outcome sendToAny(V2Request command, boolean repeatable) {
-        int first = preferred.get();
-        for (int i = 0; ; i++) {
-            URI url = urls.get((first + i) % urls.size());
-            boolean last = i + 1 == urls.size();
-            String fault;
-            boolean again = repeatable;
-            try {
-                WebResponse<byte[]> answer =
-                        http.send(request(url, command).within(repeatable ? READ_LIMIT : WRITE_LIMIT));
-                if (answer.status() < 500 || !repeatable || last) {
-                    updateStatus(answer);
-                    return outcome(answer.body(), index(answer), answer.status());
-                }
-                fault = "it answered " + answer.status();
-            } catch (RequestFailure e) {
-                fault = e.reason();
-                again |= !e.isSent();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                fault = "interrupted";
-                again = false;
+    private Outcome ask(V2Request request) {
+        HttpResponse answer;
+        try {
+            answer = failover.ask(HttpRequest.of(request), Deadline.NONE);
+        } catch (ClusterUnavailable e) {
+            answer = e.serverError();
+            if (answer == null) {
+                return unavailable(" at " + e.lastError());
             }
-            preferNext(url, fault);
-            if (last || !again) {
-                return new Failure(
-                        ErrorCode.RAFT_INTERNAL, "no answer from the etcd with the tokens at " + url + ": " + fault, 0);
-            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return unavailable(": interrupted");
         }
+        return outcome(updateStatus(answer).body(), answer.index(), answer.status());
     }
 
-    private void preferNext(URI url, String fault) {
-        int now = preferred.get();
-        if (urls.get(now).equals(url) && preferred.compareAndSet(now, (now + 1) % urls.size())) {
-            LOG.warn("no answer from etcd url={} reason={}", url, fault);
-        }
-    }
-
-    private static WebRequest request(URI url, V2Request command) {
-        return WebRequest.of(
-                command.method(),
-                URI.create(url + command.target()),
-                command.form().isEmpty() ? "" : FORM,
-                command.form());
-    }
-
-    private void updateStatus(WebResponse<?> answer) {
-        index = Math.max(index, index(answer));
-        String cluster = answer.header(CLUSTER_ID);
-        if (cluster != null) {
-            clusterId = Long.parseUnsignedLong(cluster, 16);
-        }
+    private HttpResponse updateStatus(HttpResponse answer) {
+        index = Math.max(index, answer.index());
+        clusterId = number(answer.header(CLUSTER_ID), 16, clusterId);
         status = new RaftStatus(
                 MemberRole.FOLLOWER,
-                number(answer, "X-Raft-Term", status.term()),
-                number(answer, "X-Raft-Index", status.index()),
+                number(answer.header("x-raft-term"), 10, status.term()),
+                number(answer.header("x-raft-index"), 10, status.index()),
                 0);
+        return answer;
     }
 
-    static long index(WebResponse<?> answer) {
-        return number(answer, "X-Etcd-Index", 0);
-    }
-
-    private static long number(WebResponse<?> answer, String header, long absent) {
-        String number = answer.header(header);
-        return number == null ? absent : Long.parseUnsignedLong(number);
+    private static long number(String header, int radix, long absent) {
+        return header.isEmpty() ? absent : Long.parseUnsignedLong(header, radix);
     }
 }

@@ -1,13 +1,12 @@
 package io.muster.discovery.backend;
 
-import io.muster.keyspace.ErrorCode;
+import io.muster.etcdctl.cluster.ClusterUnavailable;
+import io.muster.etcdctl.http.HttpResponse;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.webclient.WebResponse;
-import io.muster.keyspace.wire.V2Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -26,36 +25,37 @@ final class EtcdWatch implements Watch.Begun, Runnable {
     private volatile boolean closed;
     private volatile @Nullable InputStream open;
 
-    private EtcdWatch(EtcdKeyspace etcd, WatchRequest follow, Watch.Listener listener, WebResponse<InputStream> first) {
+    private EtcdWatch(EtcdKeyspace etcd, WatchRequest follow, Watch.Listener listener, HttpResponse first) {
         this.etcd = etcd;
         this.follow = follow;
         this.listener = listener;
-        this.startIndex = EtcdKeyspace.index(first);
+        this.startIndex = first.index();
         this.since = follow.sinceIndex() == 0 ? startIndex + 1 : follow.sinceIndex();
-        this.open = first.body();
+        this.open = first.stream();
     }
 
     static Watch begin(EtcdKeyspace etcd, WatchRequest follow, Watch.Listener listener) {
         try {
-            WebResponse<InputStream> first = etcd.openWait(V2Request.of(follow));
+            HttpResponse first = etcd.openWait(follow);
             if (first.status() >= 300) {
-                try (InputStream body = first.body()) {
-                    Outcome refusal =
-                            EtcdKeyspace.outcome(body.readAllBytes(), EtcdKeyspace.index(first), first.status());
+                try (InputStream body = first.stream()) {
+                    Outcome refusal = EtcdKeyspace.outcome(body.readAllBytes(), first.index(), first.status());
                     return new Refused(
                             refusal instanceof Failure failure
                                     ? failure
-                                    : unavailable("its answer has an unknown body"));
+                                    : EtcdKeyspace.unavailable(": its answer has an unknown body"));
                 }
             }
             EtcdWatch watch = new EtcdWatch(etcd, follow, listener, first);
             Thread.ofVirtual().name("etcd watch").start(watch);
             return watch;
+        } catch (ClusterUnavailable e) {
+            return new Refused(EtcdKeyspace.unavailable(": " + e.lastError()));
         } catch (IOException e) {
-            return new Refused(unavailable(e.toString()));
+            return new Refused(EtcdKeyspace.unavailable(": " + e.getMessage()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new Refused(unavailable("interrupted"));
+            return new Refused(EtcdKeyspace.unavailable(": interrupted"));
         }
     }
 
@@ -112,10 +112,9 @@ final class EtcdWatch implements Watch.Begun, Runnable {
     private void reopen() throws InterruptedException {
         while (!closed) {
             try {
-                open = etcd.openWait(V2Request.of(new WatchRequest(follow.key(), follow.recursive(), false, since)))
-                        .body();
+                open = etcd.openWait(new WatchRequest(follow.key(), follow.recursive(), false, since)).stream();
                 return;
-            } catch (IOException e) {
+            } catch (ClusterUnavailable e) {
                 Thread.sleep(PAUSE);
             }
         }
@@ -143,9 +142,5 @@ final class EtcdWatch implements Watch.Begun, Runnable {
         } catch (IOException e) {
             // The connection is abandoned anyway.
         }
-    }
-
-    private static Failure unavailable(String reason) {
-        return new Failure(ErrorCode.RAFT_INTERNAL, "no answer from the etcd with the tokens: " + reason, 0);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.fleetd.store;
 
+import io.muster.etcdctl.http.HttpResponse;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.wire.EventJson;
@@ -10,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.URI;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -22,9 +22,9 @@ final class Changes implements AutoCloseable {
     private final BufferedReader lines;
     private volatile boolean closed;
 
-    Changes(HttpResponse<InputStream> answer) {
-        this.uri = answer.uri();
-        this.body = answer.body();
+    Changes(URI uri, HttpResponse answer) {
+        this.uri = uri;
+        this.body = answer.stream();
         this.lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
     }
 

@@ -1,5 +1,10 @@
 package io.muster.fleetd.store;
 
+import io.muster.etcdctl.cluster.ClusterUnavailable;
+import io.muster.etcdctl.cluster.Failover;
+import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.http.Deadline;
+import io.muster.etcdctl.http.HttpResponse;
 import io.muster.fleet.store.KeyspaceAnswer;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.SharedKeyspace;
@@ -12,56 +17,43 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.V2Request;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/// The v2 API of an etcd with several members. A request goes to the member that answered last, and to the
-/// next ones when it cannot be reached. Every write of this module may be repeated without harm.
+/// fleetd's view of etcd. All its writes are idempotent, so they fail over like reads.
 public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     private static final long WATCH_SECONDS = 20 * 60;
     private static final Duration LISTING_TIMEOUT = Duration.ofMinutes(1);
 
-    private final List<URI> members;
-    private final Duration limit;
-    private final Optional<String> authorization;
-    private final HttpClient http;
-    private final AtomicInteger preferred = new AtomicInteger();
+    private final PooledTransport transport;
+    private final Failover<URI, InterruptedException> failover;
+    // The member that responded last, at which watches are opened.
+    private final AtomicReference<URI> current;
     private final Set<Changes> watches = ConcurrentHashMap.newKeySet();
 
     /// @param limit the time for one request to one member
     /// @param authorization the header of that name
     public KeyspaceClient(List<URI> members, Duration limit, Optional<String> authorization, HttpClient http) {
-        this.members = List.copyOf(members);
-        this.limit = limit;
-        this.authorization = authorization;
-        this.http = http;
+        this.transport = new PooledTransport(http, limit, authorization);
+        this.failover = new Failover<>(members, 0, transport);
+        this.current = new AtomicReference<>(members.getFirst());
     }
 
     @Override
     public Outcome submit(KeyCommand command) {
-        return outcome(send(V2Request.of(command)));
+        return outcome(ask(HttpRequest.of(V2Request.of(command)).harmlessTwice()));
     }
 
     @Override
@@ -71,22 +63,17 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
 
     @Override
     public void forEachChild(Key directory, Consumer<Node> visitor) {
-        Read read = new Read(directory, true, true, Read.Consistency.LINEARIZABLE);
-        HttpResponse<InputStream> response = send(
-                V2Request.of(read),
-                head -> head.statusCode() == 200
-                        ? BodySubscribers.ofInputStream()
-                        : BodySubscribers.mapping(BodySubscribers.ofByteArray(), ByteArrayInputStream::new));
-        try (InputStream body = response.body();
+        HttpResponse response = ask(HttpRequest.hold(readTarget(directory)));
+        try (InputStream body = response.stream();
                 var _ = new Watchdog(body, LISTING_TIMEOUT)) {
-            if (response.statusCode() == 200) {
+            if (response.status() == 200) {
                 DirectoryReader.read(body, visitor);
             } else {
                 // throws unless the directory is merely missing
-                KeyspaceAnswer.read(response.uri().toString(), body.readAllBytes());
+                KeyspaceAnswer.read(response.source(), body.readAllBytes());
             }
         } catch (IOException e) {
-            throw new KeyspaceUnavailable("cannot read " + response.uri() + ": " + reason(e));
+            throw new KeyspaceUnavailable("cannot read " + response.source() + ": " + Reason.of(e));
         }
     }
 
@@ -104,36 +91,27 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
 
     /// Like [#read(Key)].
     Reading readWithIndex(Key key) {
-        Read read = new Read(key, true, true, Read.Consistency.LINEARIZABLE);
-        HttpResponse<byte[]> answer = send(V2Request.of(read));
-        long index = answer.headers().firstValueAsLong("X-Etcd-Index").orElse(0);
+        HttpResponse answer = ask(HttpRequest.get(readTarget(key)));
         return new Reading(
-                outcome(answer) instanceof Event event ? Optional.of(event.node()) : Optional.empty(), index);
+                outcome(answer) instanceof Event event ? Optional.of(event.node()) : Optional.empty(), answer.index());
     }
 
     /// Opens what tells of all changes at and below a key from now on.
     Changes watch(Key key) {
         String target = "/v2/keys" + V2Request.encodePath(key.path()) + "?recursive=true&stream=true&wait=true";
-        URI member = members.get(preferred.get());
-        var asked =
-                http.sendAsync(request(member, new V2Request("GET", target, "")).build(), BodyHandlers.ofInputStream());
+        URI member = current.get();
         try {
-            Changes changes = new Changes(asked.get(limit.toNanos(), TimeUnit.NANOSECONDS));
+            Changes changes = new Changes(member, transport.send(member, HttpRequest.hold(target), Deadline.NONE));
             watches.removeIf(Changes::isClosed);
             watches.add(changes);
             // a router may forget a silent connection, and neither end would know
             long seconds = ThreadLocalRandom.current().nextLong(WATCH_SECONDS / 2, WATCH_SECONDS);
             CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS).execute(changes::close);
             return changes;
-        } catch (ExecutionException e) {
-            throw new KeyspaceUnavailable("no watch at " + member + ": " + reason(e.getCause()));
+        } catch (IOException e) {
+            throw new KeyspaceUnavailable("no watch at " + e.getMessage());
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new KeyspaceUnavailable("interrupted while asking " + member);
-        } catch (TimeoutException e) {
-            throw new KeyspaceUnavailable("no watch at " + member + " within " + limit.toMillis() + " ms");
-        } finally {
-            asked.cancel(true);
+            throw interrupted(member);
         }
     }
 
@@ -146,75 +124,49 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     @Override
     public void close() {
         endWatches();
-        http.shutdown();
+        transport.http().shutdown();
     }
 
     /// Waits for the next change at or below a key, for some time at most. That time also counts while a
     /// member has answered no more than that it listens.
     Optional<Outcome> await(Key key, long since, Duration limit) throws InterruptedException {
         V2Request wait = V2Request.of(new WatchRequest(key, true, false, since));
-        URI member = members.get(preferred.get());
-        var asked = http.sendAsync(
-                request(member, wait).timeout(limit.plusSeconds(1)).build(), BodyHandlers.ofByteArray());
         try {
-            HttpResponse<byte[]> answer = asked.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-            return answer.body().length > 0 ? Optional.of(outcome(answer)) : Optional.empty();
-        } catch (TimeoutException e) {
-            return Optional.empty();
-        } catch (ExecutionException e) {
-            throw new KeyspaceUnavailable("no watch at " + member + ": " + reason(e.getCause()));
-        } finally {
-            asked.cancel(true);
+            return transport
+                    .poll(current.get(), HttpRequest.of(wait), limit)
+                    .filter(answer -> answer.body().length > 0)
+                    .map(KeyspaceClient::outcome);
+        } catch (IOException e) {
+            throw new KeyspaceUnavailable("no watch at " + e.getMessage());
         }
     }
 
-    private HttpResponse<byte[]> send(V2Request request) {
-        return send(request, BodyHandlers.ofByteArray());
-    }
-
-    private <T> HttpResponse<T> send(V2Request request, HttpResponse.BodyHandler<T> body) {
-        String fault = "";
-        int first = preferred.get();
-        for (int i = 0; i < members.size(); i++) {
-            int member = (first + i) % members.size();
-            URI url = members.get(member);
-            try {
-                HttpResponse<T> answer =
-                        http.send(request(url, request).timeout(limit).build(), body);
-                if (answer.statusCode() < 500) {
-                    if (preferred.getAndSet(member) != member) {
-                        endWatches();
-                    }
-                    return answer;
-                }
-                fault = url + " answered " + answer.statusCode();
-            } catch (IOException e) {
-                fault = url + ": " + reason(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new KeyspaceUnavailable("interrupted while asking " + url);
+    private HttpResponse ask(HttpRequest request) {
+        try {
+            HttpResponse response = failover.ask(request, Deadline.NONE);
+            URI member = failover.preferred();
+            if (!current.getAndSet(member).equals(member)) {
+                endWatches();
             }
+            return response;
+        } catch (ClusterUnavailable e) {
+            throw new KeyspaceUnavailable("no answer from the keyspace, last tried " + e.lastError());
+        } catch (InterruptedException e) {
+            throw interrupted(failover.preferred());
         }
-        throw new KeyspaceUnavailable("no answer from the keyspace, last tried " + fault);
     }
 
-    // the runtime's own message for this is empty
-    private static String reason(@Nullable Throwable fault) {
-        return fault instanceof ConnectException ? "cannot connect" : Reason.of(fault);
+    private static KeyspaceUnavailable interrupted(URI member) {
+        Thread.currentThread().interrupt();
+        return new KeyspaceUnavailable("interrupted while asking " + member);
     }
 
-    private HttpRequest.Builder request(URI member, V2Request request) {
-        String base = member.toString().replaceAll("/+$", "");
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(base + request.target()))
-                .method(request.method(), BodyPublishers.ofString(request.form()));
-        authorization.ifPresent(value -> builder.header("Authorization", value));
-        if (!request.form().isEmpty()) {
-            builder.header("Content-Type", "application/x-www-form-urlencoded");
-        }
-        return builder;
+    private static String readTarget(Key key) {
+        return V2Request.of(new Read(key, true, true, Read.Consistency.LINEARIZABLE))
+                .target();
     }
 
-    private static Outcome outcome(HttpResponse<byte[]> answer) {
-        return KeyspaceAnswer.read(answer.uri().toString(), answer.body());
+    private static Outcome outcome(HttpResponse answer) {
+        return KeyspaceAnswer.read(answer.source(), answer.body());
     }
 }

@@ -1,0 +1,88 @@
+package io.muster.fleetd.store;
+
+import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.cluster.MemberUnreachable;
+import io.muster.etcdctl.cluster.Transport;
+import io.muster.etcdctl.http.Deadline;
+import io.muster.etcdctl.http.HttpResponse;
+import io.muster.keyspace.server.process.Reason;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The transport over the JDK's keep-alive connections.
+///
+/// @param timeout for the response headers of one member
+record PooledTransport(HttpClient http, Duration timeout, Optional<String> authorization)
+        implements Transport<URI, InterruptedException> {
+    @Override
+    public HttpResponse send(URI member, HttpRequest request, Deadline deadline)
+            throws IOException, InterruptedException {
+        try {
+            if (!request.longPoll()) {
+                return complete(http.send(build(member, request, timeout), BodyHandlers.ofByteArray()));
+            }
+            var head = http.send(build(member, request, timeout), BodyHandlers.ofInputStream());
+            return new HttpResponse(head.uri().toString(), head.statusCode(), headers(head.headers()), head.body());
+        } catch (IOException e) {
+            throw failure(member, e);
+        }
+    }
+
+    /// The complete response; empty when it takes longer than `limit`.
+    Optional<HttpResponse> poll(URI member, HttpRequest request, Duration limit)
+            throws IOException, InterruptedException {
+        var pending = http.sendAsync(build(member, request, limit.plusSeconds(1)), BodyHandlers.ofByteArray());
+        try {
+            return Optional.of(complete(pending.get(limit.toMillis(), TimeUnit.MILLISECONDS)));
+        } catch (TimeoutException e) {
+            return Optional.empty();
+        } catch (ExecutionException e) {
+            throw failure(member, e.getCause());
+        } finally {
+            pending.cancel(true);
+        }
+    }
+
+    private java.net.http.HttpRequest build(URI member, HttpRequest request, Duration limit) {
+        URI url = URI.create(member.toString().replaceAll("/+$", "") + request.target());
+        var builder = java.net.http.HttpRequest.newBuilder(url).timeout(limit);
+        authorization.ifPresent(value -> builder.header("Authorization", value));
+        if (!request.body().isEmpty()) {
+            builder.header("Content-Type", request.contentType());
+        }
+        return builder.method(request.method(), BodyPublishers.ofString(request.body()))
+                .build();
+    }
+
+    private static HttpResponse complete(java.net.http.HttpResponse<byte[]> all) {
+        return new HttpResponse(all.uri().toString(), all.statusCode(), headers(all.headers()), all.body());
+    }
+
+    private static Map<String, String> headers(HttpHeaders headers) {
+        return headers.map().keySet().stream()
+                .collect(Collectors.toMap(
+                        name -> name.toLowerCase(Locale.ROOT),
+                        name -> headers.firstValue(name).orElse("")));
+    }
+
+    // The JDK's ConnectException has no message.
+    private static IOException failure(URI member, @Nullable Throwable cause) {
+        return cause instanceof ConnectException
+                ? new MemberUnreachable(member + ": cannot connect")
+                : new IOException(member + ": " + Reason.of(cause), cause);
+    }
+}

@@ -1,0 +1,92 @@
+package io.muster.fleetctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URL;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Writes to an endpoint that serves reads, and then fails.
+class WriteFailoverTest extends WithCluster {
+    private static final int NO_RESPONSE = 0;
+
+    private final AtomicInteger writes = new AtomicInteger();
+
+    @BeforeEach
+    void submitUnit() throws IOException {
+        check(0, "Unit a.service inactive\n", "", "submit", file("a.service", SLEEPER));
+    }
+
+    @Test
+    void writeWithoutResponseIsNotResent() throws IOException {
+        assertUnknown(destroy("etcd", cluster.keyspace.url(), NO_RESPONSE));
+    }
+
+    @Test
+    void writeWithServerErrorIsNotResent() throws IOException {
+        assertUnknown(destroy("etcd", cluster.keyspace.url(), 500));
+    }
+
+    @Test
+    void apiWriteWithoutResponseHasUnknownOutcome() throws IOException {
+        assertUnknown(destroy("api", cluster.url(), NO_RESPONSE));
+    }
+
+    @Test
+    void rejectedWriteGoesToTheNextEndpoint() throws IOException {
+        assertEquals(new CommandLine(0, "Destroyed a.service\n", ""), destroy("etcd", cluster.keyspace.url(), 405));
+        assertEquals(1, writes.get());
+        assertFalse(unitExists());
+    }
+
+    private void assertUnknown(CommandLine result) {
+        assertEquals(1, result.exitCode(), result.toString());
+        assertTrue(result.err().contains("The outcome is unknown"), result.err());
+        assertEquals(1, writes.get());
+        assertTrue(unitExists(), "the write was sent to the second endpoint");
+    }
+
+    private boolean unitExists() {
+        return cluster.keyspace.read(cluster.keys.under("job", "a.service")).isPresent();
+    }
+
+    /// Destroys the unit with two endpoints. The first passes reads to the second, and ends writes with `status`.
+    private CommandLine destroy(String driver, String healthy, int status) throws IOException {
+        HttpServer faulty = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        faulty.createContext("/", exchange -> {
+            try (exchange) {
+                if (exchange.getRequestMethod().equals("GET")) {
+                    URL url = URI.create(healthy + exchange.getRequestURI()).toURL();
+                    HttpURLConnection read = (HttpURLConnection) url.openConnection();
+                    boolean found = read.getResponseCode() == 200;
+                    exchange.sendResponseHeaders(read.getResponseCode(), 0);
+                    try (InputStream body = found ? read.getInputStream() : read.getErrorStream()) {
+                        body.transferTo(exchange.getResponseBody());
+                    }
+                } else {
+                    writes.incrementAndGet();
+                    if (status != NO_RESPONSE) {
+                        exchange.sendResponseHeaders(status, -1);
+                    }
+                }
+            }
+        });
+        faulty.start();
+        try {
+            String endpoints = "http://127.0.0.1:" + faulty.getAddress().getPort() + "," + healthy;
+            return run("--driver=" + driver, "--endpoint=" + endpoints, "destroy", "a.service");
+        } finally {
+            faulty.stop(0);
+        }
+    }
+}
