@@ -1,13 +1,11 @@
 package io.muster.etcdctl;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.store.Tree;
+import io.muster.keyspace.wire.SavedStoreReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,23 +24,11 @@ final class StoreDump {
     ///
     /// @throws IOException when this is not such a store
     Subtree read(byte[] bytes) throws IOException {
-        Subtree root = null;
-        try (JsonParser json = new JsonFactory().createParser(bytes)) {
-            require(json.nextToken() == JsonToken.START_OBJECT);
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                boolean tree = json.currentName().equals("Root");
-                json.nextToken();
-                if (tree) {
-                    root = node(json);
-                } else {
-                    json.skipChildren();
-                }
-            }
+        try {
+            return subtree(SavedStoreReader.readTree(new ByteArrayInputStream(bytes)));
+        } catch (IOException e) {
+            throw new IOException("is not the JSON of a store: " + e.getMessage(), e);
         }
-        if (root instanceof Subtree.Branch) {
-            return root;
-        }
-        throw new IOException("is not the JSON of a store");
     }
 
     /// Removes hidden keys from the tree, except the named ones.
@@ -81,57 +67,26 @@ final class StoreDump {
         return new Subtree.Branch(children, branch.ttl());
     }
 
-    private Subtree node(JsonParser json) throws IOException {
-        require(json.currentToken() == JsonToken.START_OBJECT);
-        String value = "";
-        long ttl = 0;
-        Map<String, Subtree> children = null;
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            json.nextToken();
-            switch (name) {
-                case "Value" -> value = json.getValueAsString("");
-                case "ExpireTime" -> ttl = ttl(json.getValueAsString(""));
-                case "Children" -> children = json.currentToken() == JsonToken.VALUE_NULL ? null : children(json);
-                default -> json.skipChildren();
-            }
+    private Subtree subtree(Tree tree) {
+        if (tree instanceof Tree.File file) {
+            return new Subtree.Leaf(file.value(), ttl(file));
         }
-        return children == null ? new Subtree.Leaf(value, ttl) : new Subtree.Branch(children, ttl);
-    }
-
-    private Map<String, Subtree> children(JsonParser json) throws IOException {
-        require(json.currentToken() == JsonToken.START_OBJECT);
         Map<String, Subtree> children = new TreeMap<>(Key.NAME_ORDER);
-        while (json.nextToken() == JsonToken.FIELD_NAME) {
-            String name = json.currentName();
-            json.nextToken();
-            Subtree child = node(json);
-            if (child.ttl() >= 0) {
-                children.put(name, child);
+        ((Tree.Directory) tree).children().forEach((name, child) -> {
+            if (ttl(child) >= 0) {
+                children.put(name, subtree(child));
             }
-        }
-        return children;
+        });
+        return new Subtree.Branch(children, ttl(tree));
     }
 
-    // Go's zero time means never. A negative result means expired.
-    private long ttl(String expires) throws IOException {
-        try {
-            Instant when = expires.isEmpty()
-                    ? Instant.MIN
-                    : OffsetDateTime.parse(expires).toInstant();
-            if (when.isBefore(Instant.EPOCH)) {
-                return 0;
-            }
-            long millis = when.toEpochMilli() - now.toEpochMilli();
-            return millis <= 0 ? -1 : (millis + 999) / 1000;
-        } catch (DateTimeParseException e) {
-            throw new IOException("'" + expires + "' is no time", e);
+    // 0 for a permanent node, negative for an expired one.
+    private long ttl(Tree node) {
+        Instant expiration = node.expiration();
+        if (expiration == null || expiration.isBefore(Instant.EPOCH)) {
+            return 0;
         }
-    }
-
-    private static void require(boolean asExpected) throws IOException {
-        if (!asExpected) {
-            throw new IOException("is not the JSON of a store");
-        }
+        long millis = expiration.toEpochMilli() - now.toEpochMilli();
+        return millis <= 0 ? -1 : (millis + 999) / 1000;
     }
 }

@@ -2,6 +2,8 @@ package io.muster.keyspace.server.etcd;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
+import io.muster.keyspace.wire.SavedStore;
+import io.muster.keyspace.wire.SavedStoreReader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -8,6 +8,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
+import io.muster.keyspace.wire.SavedStore;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -14,6 +14,8 @@ import io.muster.keyspace.server.v04.MachineConfig;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.SavedStore;
+import io.muster.keyspace.wire.SavedStoreReader;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,8 @@ package io.muster.keyspace.server.etcd;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.muster.keyspace.wire.SavedStore;
+import io.muster.keyspace.wire.SavedStoreReader;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

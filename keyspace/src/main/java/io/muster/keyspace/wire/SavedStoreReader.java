@@ -1,4 +1,4 @@
-package io.muster.keyspace.server.etcd;
+package io.muster.keyspace.wire;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
@@ -42,16 +42,25 @@ public final class SavedStoreReader {
     ///
     /// @throws IOException when the bytes cannot be read, or are not a store
     public static SavedStore read(InputStream from) throws IOException {
+        return read(from, false);
+    }
+
+    /// Like [#read(InputStream)], but needs neither the index nor a valid history.
+    public static Tree.Directory readTree(InputStream from) throws IOException {
+        return read(from, true).root();
+    }
+
+    private static SavedStore read(InputStream from, boolean treeOnly) throws IOException {
         try (JsonParser json = FACTORY.createParser(from)) {
             json.disable(JsonParser.Feature.AUTO_CLOSE_SOURCE);
             expect(json, json.nextToken(), JsonToken.START_OBJECT);
             Tree.Directory root = null;
-            long index = -1;
+            long index = treeOnly ? 0 : -1;
             SavedHistory history = new SavedHistory();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String name = json.currentName();
                 json.nextToken();
-                switch (name) {
+                switch (treeOnly && !name.equals("Root") ? "" : name) {
                     case "Root" -> root = tree(json);
                     case "CurrentIndex" -> index = json.getLongValue();
                     case "WatcherHub" -> history.read(json);
@@ -78,7 +87,7 @@ public final class SavedStoreReader {
     }
 
     /// A time as Go writes it; null for its zero time, which means never.
-    static @Nullable Instant time(String text) {
+    public static @Nullable Instant time(String text) {
         return text.startsWith("0001-01-01T")
                 ? null
                 : OffsetDateTime.parse(text).toInstant();
@@ -132,17 +141,18 @@ public final class SavedStoreReader {
         }
 
         void read(JsonParser json) throws IOException {
+            if (json.currentToken() == JsonToken.VALUE_NULL) {
+                return;
+            }
             switch (json.currentName()) {
                 case "Value" -> value = json.getText();
                 case "CreatedIndex" -> createdIndex = json.getLongValue();
                 case "ModifiedIndex" -> modifiedIndex = json.getLongValue();
                 case "ExpireTime" -> expiration = time(json.getText());
                 case "Children" -> {
-                    if (json.currentToken() != JsonToken.VALUE_NULL) {
-                        expect(json, json.currentToken(), JsonToken.START_OBJECT);
-                        children = new TreeMap<>(Key.NAME_ORDER);
-                        isListing = true;
-                    }
+                    expect(json, json.currentToken(), JsonToken.START_OBJECT);
+                    children = new TreeMap<>(Key.NAME_ORDER);
+                    isListing = true;
                 }
                 default -> json.skipChildren();
             }

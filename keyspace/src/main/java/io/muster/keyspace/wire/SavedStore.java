@@ -1,4 +1,4 @@
-package io.muster.keyspace.server.etcd;
+package io.muster.keyspace.wire;
 
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.Tree;

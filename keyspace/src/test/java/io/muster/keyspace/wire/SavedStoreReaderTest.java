@@ -1,4 +1,4 @@
-package io.muster.keyspace.server.etcd;
+package io.muster.keyspace.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

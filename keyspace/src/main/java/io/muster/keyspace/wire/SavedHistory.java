@@ -1,6 +1,6 @@
-package io.muster.keyspace.server.etcd;
+package io.muster.keyspace.wire;
 
-import static io.muster.keyspace.server.etcd.SavedStoreReader.expect;
+import static io.muster.keyspace.wire.SavedStoreReader.expect;
 
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
