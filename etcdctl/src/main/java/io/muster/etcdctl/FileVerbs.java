@@ -112,8 +112,7 @@ final class FileVerbs {
 
     private static Subtree dump(String file, List<Key> hidden) throws CommandFailure {
         try {
-            Subtree all = new StoreDump(Instant.now()).read(Files.readAllBytes(Path.of(file)));
-            return StoreDump.visible(Key.ROOT, all, hidden);
+            return new StoreDump(Instant.now(), hidden).read(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.BAD_ARGUMENTS, "cannot read snapshot file " + Reason.of(Path.of(file), e));

@@ -1,11 +1,10 @@
 package io.muster.fleetctl;
 
 import io.muster.etcdctl.cluster.Endpoint;
+import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.etcdctl.http.Connection;
 import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.http.TcpDialer;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLSocketFactory;
@@ -68,22 +67,20 @@ final class Dialer {
     }
 
     private static SSLSocketFactory secureSockets(Arguments line) throws CommandFailure {
-        Path certificate = path(line, Options.CERT_FILE, Options.OLD_CERT_FILE);
-        Path key = path(line, Options.KEY_FILE, Options.OLD_KEY_FILE);
-        if ((certificate == null) != (key == null)) {
-            throw new CommandFailure("--cert-file and --key-file go together: give both or none");
-        }
         try {
-            return new TlsFiles(certificate, key, path(line, Options.CA_FILE, Options.OLD_CA_FILE))
-                    .context()
-                    .getSocketFactory();
-        } catch (UnusableTls e) {
-            throw new CommandFailure("Unable to initialize client: " + e.line());
+            TlsOptions tls = new TlsOptions(
+                    file(line, Options.CERT_FILE, Options.OLD_CERT_FILE),
+                    file(line, Options.KEY_FILE, Options.OLD_KEY_FILE),
+                    file(line, Options.CA_FILE, Options.OLD_CA_FILE));
+            return tls.context().getSocketFactory();
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(String.valueOf(e.getMessage()));
+        } catch (io.muster.etcdctl.cluster.CommandFailure e) {
+            throw new CommandFailure("Unable to initialize client: " + e.lines());
         }
     }
 
-    private static @Nullable Path path(Arguments line, Flag flag, Flag older) {
-        String file = line.get(flag).isEmpty() ? line.get(older) : line.get(flag);
-        return file.isEmpty() ? null : Path.of(file);
+    private static String file(Arguments line, Flag flag, Flag older) {
+        return line.get(flag).isEmpty() ? line.get(older) : line.get(flag);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.cluster.MemberUnreachable;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.fleet.api.ApiJson;
@@ -18,10 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 
 /// The API of fleet. An answer that is an error becomes an `ApiRefusal`.
@@ -211,17 +210,12 @@ final class FleetApi implements Fleet {
     }
 
     private HttpResponse send(Server to, String method, String target, String body) throws FleetAway, CommandFailure {
-        Map<String, String> headers = new TreeMap<>();
-        if (!token.isEmpty()) {
-            headers.put("Authorization", "Bearer " + token);
-        }
-        if (!body.isEmpty()) {
-            headers.put("Content-Type", "application/json");
-        }
+        String type = body.isEmpty() ? "" : "application/json";
+        var request = new HttpRequest(method, "/fleet/v1" + target, type, body, body, false, method.equals("GET"));
         try {
-            return to.send(method, "/fleet/v1" + target, headers, body);
+            return to.send(request, token.isEmpty() ? "" : "Bearer " + token);
         } catch (IOException e) {
-            boolean unknown = !method.equals("GET") && !(e instanceof MemberUnreachable);
+            boolean unknown = !request.idempotent() && !(e instanceof MemberUnreachable);
             throw new FleetAway((unknown ? FleetAway.UNKNOWN_OUTCOME : AWAY).formatted(e.getMessage()));
         }
     }

@@ -20,13 +20,10 @@ import io.muster.keyspace.wire.V2Request;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// fleetctl's view of etcd. Its writes are not idempotent: a repeated one could undo another user's change.
 final class KeyspaceMembers implements SharedKeyspace, Transport<Server, RuntimeException> {
-    private static final Map<String, String> FORM = Map.of("Content-Type", "application/x-www-form-urlencoded");
-
     private final Failover<Server, RuntimeException> failover;
 
     KeyspaceMembers(List<Server> members) {
@@ -48,9 +45,7 @@ final class KeyspaceMembers implements SharedKeyspace, Transport<Server, Runtime
     public HttpResponse send(Server member, HttpRequest request, Deadline deadline) throws IOException {
         int status = 0;
         try {
-            String form = request.body();
-            HttpResponse answer =
-                    member.send(request.method(), request.target(), form.isEmpty() ? Map.of() : FORM, form);
+            HttpResponse answer = member.send(request, "");
             status = answer.status();
             if (status >= 300 || answer.index() == 0) {
                 // throws for a server without the v2 API, so that the next endpoint is tried

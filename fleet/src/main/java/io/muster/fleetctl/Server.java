@@ -1,9 +1,9 @@
 package io.muster.fleetctl;
 
+import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.cluster.MemberUnreachable;
 import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.http.HttpExchange;
-import io.muster.etcdctl.http.HttpMessage;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.io.PrintStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A server that answers by HTTP.
@@ -21,18 +20,19 @@ import org.jspecify.annotations.Nullable;
 record Server(Dialer dialer, Duration timeout, @Nullable PrintStream trace) {
     /// Sends a request.
     ///
+    /// @param authorization the value of that header; empty for none
     /// @throws IOException with the reason when there is no answer
-    HttpResponse send(String method, String target, Map<String, String> headers, String body)
-            throws IOException, CommandFailure {
+    HttpResponse send(HttpRequest request, String authorization) throws IOException, CommandFailure {
         if (trace != null) {
-            trace.println("DEBUG " + method + " " + target + (body.isEmpty() ? "" : " " + body));
+            String body = request.body();
+            trace.println("DEBUG " + request.method() + " " + request.target() + (body.isEmpty() ? "" : " " + body));
         }
-        HttpMessage message = new HttpMessage(method, target, dialer.authority(), headers, body, !body.isEmpty());
+        String host = dialer.authority();
         Deadline limit = Deadline.in(timeout);
         boolean connected = false;
         try (HttpExchange exchange = new HttpExchange(dialer.dial(limit))) {
             connected = true;
-            return exchange.run(message, limit, limit);
+            return exchange.run(host, request.bytes(host, "", "", authorization), limit, limit);
         } catch (IOException e) {
             String reason = limit.hasPassed() ? "no answer within " + timeout.toMillis() / 1000.0 + " s" : Reason.of(e);
             throw connected ? new IOException(reason, e) : new MemberUnreachable(reason);

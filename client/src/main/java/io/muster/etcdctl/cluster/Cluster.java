@@ -121,7 +121,9 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
             throws IOException, CommandFailure {
         try (HttpExchange exchange = new HttpExchange(dial(endpoint, allBefore))) {
             Deadline headBefore = request.longPoll() ? Deadline.NONE : Deadline.in(timeout);
-            return exchange.run(request.message(endpoint, credentials), headBefore, allBefore);
+            String authorization = credentials == null ? "" : credentials.header();
+            byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);
+            return exchange.run(endpoint.authority(), bytes, headBefore, allBefore);
         }
     }
 

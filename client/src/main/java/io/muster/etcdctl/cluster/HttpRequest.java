@@ -1,11 +1,7 @@
 package io.muster.etcdctl.cluster;
 
-import io.muster.etcdctl.http.HttpMessage;
 import io.muster.keyspace.wire.V2Request;
 import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// One request to the API, for any member.
 ///
@@ -72,19 +68,29 @@ public record HttpRequest(
         return new HttpRequest(method, otherTarget, contentType, body, shownBody, longPoll, idempotent);
     }
 
-    /// The request as it is sent to one member.
-    HttpMessage message(Endpoint endpoint, @Nullable Credentials credentials) {
-        Map<String, String> headers = new LinkedHashMap<>();
-        headers.put("User-Agent", "muster-etcdctl");
-        if (credentials != null) {
-            headers.put("Authorization", credentials.header());
-        }
-        if (!contentType.isEmpty()) {
-            headers.put("Content-Type", contentType);
-        }
+    /// The request as it is written to a socket. The server closes the connection after its response.
+    ///
+    /// @param prefix the path that precedes the target
+    /// @param authorization the value of that header; empty for none
+    public byte[] bytes(String host, String prefix, String userAgent, String authorization) {
+        StringBuilder text = new StringBuilder(256);
+        text.append(method).append(' ').append(prefix).append(target).append(" HTTP/1.1\r\n");
+        header(text, "Host", host);
+        header(text, "Connection", "close");
+        header(text, "User-Agent", userAgent);
+        header(text, "Authorization", authorization);
+        header(text, "Content-Type", contentType);
         // these methods need a length, even without a body
-        boolean hasLength = method.equals("PUT") || method.equals("POST");
-        return new HttpMessage(method, endpoint.path() + target, endpoint.authority(), headers, body, hasLength);
+        if (method.equals("PUT") || method.equals("POST") || !body.isEmpty()) {
+            header(text, "Content-Length", String.valueOf(body.getBytes(StandardCharsets.UTF_8).length));
+        }
+        return text.append("\r\n").append(body).toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void header(StringBuilder text, String name, String value) {
+        if (!value.isEmpty()) {
+            text.append(name).append(": ").append(value).append("\r\n");
+        }
     }
 
     /// The same request as a command line for curl, for `--debug`.

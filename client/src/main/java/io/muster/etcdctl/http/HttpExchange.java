@@ -29,12 +29,13 @@ public final class HttpExchange implements AutoCloseable {
 
     /// Sends the request and reads the response.
     ///
+    /// @param host the source of the response
     /// @param headBefore the deadline for the first byte
     /// @param allBefore the deadline for the complete response
     /// @throws SocketTimeoutException when a deadline passes
-    public HttpResponse run(HttpMessage message, Deadline headBefore, Deadline allBefore) throws IOException {
+    public HttpResponse run(String host, byte[] request, Deadline headBefore, Deadline allBefore) throws IOException {
         deadline = headBefore.earlier(allBefore);
-        connection.out().write(message.bytes());
+        connection.out().write(request);
         connection.out().flush();
         int status = readStatus();
         Map<String, String> headers = readHeaders();
@@ -43,7 +44,7 @@ public final class HttpExchange implements AutoCloseable {
             headers = readHeaders();
         }
         deadline = allBefore;
-        return new HttpResponse(message.host(), status, headers, readBody(status, headers));
+        return new HttpResponse(host, status, headers, readBody(status, headers));
     }
 
     @Override

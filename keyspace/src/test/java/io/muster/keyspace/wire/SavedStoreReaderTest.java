@@ -80,6 +80,16 @@ class SavedStoreReaderTest {
         assertThrows(IOException.class, () -> SavedStoreReader.read(new ByteArrayInputStream(new byte[0])));
     }
 
+    @Test
+    void treeIsReadWithoutIndexOrHistory() throws IOException {
+        byte[] json = """
+                {"Root":{"Children":{"a":{"Value":"1","ExpireTime":null}}},"WatcherHub":[]}
+                """.getBytes(StandardCharsets.UTF_8);
+        Tree.Directory root = SavedStoreReader.readTree(new ByteArrayInputStream(json));
+        assertEquals(new Tree.File("1", null, 0, 0), root.children().get("a"));
+        assertThrows(IOException.class, () -> SavedStoreReader.read(new ByteArrayInputStream(json)));
+    }
+
     private static SavedStore read(String root, String watcherHub) throws IOException {
         String json = "{\"Root\":" + root + ",\"WatcherHub\":" + watcherHub + ",\"CurrentIndex\":4,\"Stats\":{}}";
         return SavedStoreReader.read(new ByteArrayInputStream(json.getBytes(StandardCharsets.UTF_8)));
