@@ -108,7 +108,7 @@ class StrictParsingTest {
         assertInert(1, "--tll", "elect e --tll=5 true");
         assertInert(1, "enabel", "auth enabel");
         assertInert(1, "jsno", "-o jsno rm /a");
-        assertInert(1, "'2562048h'", "--total-timeout=2562048h rm /a");
+        assertInert(1, "'2562048h'", "--timeout=2562048h rm /a");
     }
 
     @ParameterizedTest

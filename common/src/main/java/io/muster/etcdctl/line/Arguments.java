@@ -134,6 +134,12 @@ public final class Arguments {
                 };
         if (wanted != null) {
             String name = "-" + flag.name();
+            if (flag.kind() == Flag.Kind.DURATION
+                    && Durations.parse(value, Duration.ofSeconds(Long.MAX_VALUE))
+                            .isPresent()) {
+                // Not the bare name: etcdctl exits with 0 for a malformed -timeout, as 2.3.8 does.
+                throw new BadFlag(name + "=" + value, "option " + name + " is at most 292 years, not '" + value + "'");
+            }
             throw new BadFlag(name, "option " + name + " needs " + wanted + ", not '" + value + "'");
         }
     }
