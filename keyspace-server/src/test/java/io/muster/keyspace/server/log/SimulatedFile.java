@@ -37,11 +37,12 @@ final class SimulatedFile implements OpenFile {
         int length = random.nextBoolean() ? shown.length : durable.length;
         dirty.or(failed);
         failed.clear();
+        resizeDurable(shown.length);
         dirty.stream().filter(_ -> random.nextBoolean()).forEach(this::store);
         dirty.clear();
         votes.clear();
         cutAt = Integer.MAX_VALUE;
-        durable = Arrays.copyOf(durable, length);
+        resizeDurable(length);
         shown = durable.clone();
     }
 
@@ -125,9 +126,9 @@ final class SimulatedFile implements OpenFile {
         }
         cutAt = Integer.MAX_VALUE;
         if (!disk.isLying()) {
+            resizeDurable(shown.length);
             dirty.stream().forEach(this::store);
             dirty.clear();
-            durable = Arrays.copyOf(durable, shown.length);
         }
         votes.forEach(disk.observer()::durable);
         votes.clear();
@@ -153,6 +154,13 @@ final class SimulatedFile implements OpenFile {
             int end = (to - 1) / SECTOR + 1;
             dirty.set(first, end);
             failed.clear(first, end);
+        }
+    }
+
+    // Called before storing many sectors: growing by one sector at a time takes quadratic time.
+    private void resizeDurable(int length) {
+        if (durable.length != length) {
+            durable = Arrays.copyOf(durable, length);
         }
     }
 
