@@ -48,7 +48,7 @@ final class LocalEtcd implements AutoCloseable {
     }
 
     KeyspaceClient client() {
-        return new KeyspaceClient(List.of(url), Duration.ofSeconds(1), Optional.empty(), HttpClient.newHttpClient());
+        return new KeyspaceClient(List.of(url), Duration.ofSeconds(5), Optional.empty(), HttpClient.newHttpClient());
     }
 
     void restart() throws IOException {
@@ -69,6 +69,9 @@ final class LocalEtcd implements AutoCloseable {
         List<String> line = new ArrayList<>(List.of(
                 program.toString(),
                 "--enable-v2=true",
+                // A single member cannot lose an election, and wins its first one sooner.
+                "--heartbeat-interval=20",
+                "--election-timeout=100",
                 "--data-dir=" + directory.resolve("etcd"),
                 "--listen-client-urls=" + url,
                 "--advertise-client-urls=" + url,

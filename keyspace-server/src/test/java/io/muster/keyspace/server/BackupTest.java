@@ -31,10 +31,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is carried away from a member, and what another cluster begins with.
+@Tag("integration")
 class BackupTest {
     private static final String ALL = "/v2/keys/?recursive=true&sorted=true&quorum=true";
     private static final int WHOLE_BYTES = 400;

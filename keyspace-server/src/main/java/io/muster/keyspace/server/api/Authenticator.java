@@ -54,7 +54,7 @@ public final class Authenticator implements AutoCloseable {
     ///
     /// @param access the current state, called from any thread
     public static Authenticator of(Supplier<Access> access) {
-        return new Authenticator(access, new Passwords(InstantSource.system()));
+        return new Authenticator(access, new Passwords(InstantSource.system(), Passwords.COST));
     }
 
     @Override

@@ -44,13 +44,14 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             ClientSettings settings,
             InstantSource clock,
-            PrometheusMeterRegistry meters) {
+            PrometheusMeterRegistry meters,
+            int passwordCost) {
         this.member = member;
         this.clock = clock;
         this.leadership = new LeaderUptime(clock.instant());
         this.usage = PortUsage.ofPort(settings.limits(), meters);
         this.keys = new KeysHandler(member.keyspace(), member.clusterId(), member::status, settings, usage, meters);
-        this.passwords = new Passwords(clock);
+        this.passwords = new Passwords(clock, passwordCost);
         this.authenticator = new Authenticator(member::access, passwords);
         QuorumProbe quorum = new QuorumProbe(member);
         this.status = new StatusApi(member, quorum, settings.dialect());
@@ -70,7 +71,18 @@ public final class ClientApi implements AutoCloseable {
             ClientSettings settings,
             InstantSource clock,
             PrometheusMeterRegistry meters) {
-        ClientApi api = new ClientApi(sockets, member, settings, clock, meters);
+        return start(sockets, member, settings, clock, meters, Passwords.COST);
+    }
+
+    /// @param passwordCost the bcrypt cost, which tests lower
+    static ClientApi start(
+            List<HttpServerSetup.Listener> sockets,
+            MemberView member,
+            ClientSettings settings,
+            InstantSource clock,
+            PrometheusMeterRegistry meters,
+            int passwordCost) {
+        ClientApi api = new ClientApi(sockets, member, settings, clock, meters, passwordCost);
         api.javalin.start();
         api.lookAtLeader();
         return api;

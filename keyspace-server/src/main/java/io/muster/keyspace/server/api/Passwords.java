@@ -27,10 +27,12 @@ import java.util.function.Supplier;
 /// Permissions are never cached. Futures complete on the checking threads, so callers must move longer work
 /// elsewhere.
 final class Passwords implements AutoCloseable {
+    /// etcd's default bcrypt cost.
+    static final int COST = 10;
+
     /// The length that bcrypt uses. etcd ignores the rest of a longer password.
     private static final int LENGTH_MAX = 71;
 
-    private static final int COST = 10;
     private static final int WAITING_MAX = 64;
     private static final int REMEMBERED_MAX = 10_000;
     private static final String HASHING = "";
@@ -48,9 +50,12 @@ final class Passwords implements AutoCloseable {
     private final Map<String, Pair> proven = new ConcurrentHashMap<>();
     private final Map<Pair, CompletableFuture<Boolean>> underway = new ConcurrentHashMap<>();
     private final PasswordGuesses guesses;
+    private final int cost;
 
     /// @param clock the clock by which wrong passwords are forgotten
-    Passwords(InstantSource clock) {
+    /// @param cost the bcrypt cost of new hashes
+    Passwords(InstantSource clock, int cost) {
+        this.cost = cost;
         this.guesses = new PasswordGuesses(clock);
     }
 
@@ -60,7 +65,7 @@ final class Passwords implements AutoCloseable {
     CompletableFuture<String> hash(String password) {
         byte[] bytes = Utf8.encode(password);
         return inTurn(HASHING, () -> {
-            byte[] hash = BCrypt.with(Version.VERSION_2A, random, truncating).hash(COST, bytes);
+            byte[] hash = BCrypt.with(Version.VERSION_2A, random, truncating).hash(cost, bytes);
             return new String(hash, StandardCharsets.US_ASCII);
         });
     }

@@ -16,11 +16,9 @@ import java.time.Duration;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Somebody at 127.0.0.1 tries one password of ann's after the other.
-@Tag("integration")
 class GuessedPasswordsTest {
     private static final String KEY = "/v2/keys/none";
 

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.api;
 
+import at.favre.lib.crypto.bcrypt.BCrypt;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.keyspace.Command;
@@ -62,7 +63,8 @@ public final class LocalServer implements AutoCloseable, MemberView {
                 this,
                 settings,
                 clock,
-                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+                new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
+                BCrypt.MIN_COST);
     }
 
     static LocalServer start(ManualClock clock) throws IOException {

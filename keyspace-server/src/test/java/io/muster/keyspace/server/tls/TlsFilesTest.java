@@ -37,8 +37,9 @@ class TlsFilesTest {
     @Test
     void everyCommonFormOfAKeyIsRead() {
         for (String algorithm : List.of("RSA", "EC", "Ed25519")) {
+            TestAuthority.Identity identity = authority.issue("server", algorithm);
             for (boolean pkcs8 : new boolean[] {true, false}) {
-                authority.issue("server", algorithm).write(certificate, key, pkcs8);
+                identity.write(certificate, key, pkcs8);
                 assertDoesNotThrow(() -> files().context(), algorithm + " pkcs8=" + pkcs8);
             }
         }
