@@ -1,6 +1,6 @@
 package io.muster.dist;
 
-import io.muster.keyspace.fixture.Golden;
+import io.muster.testing.Golden;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
