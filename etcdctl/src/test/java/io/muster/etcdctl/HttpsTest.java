@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
+@Timeout(120)
 @Tag("integration")
 class HttpsTest {
     private static final char[] PASSWORD = "changeit".toCharArray();

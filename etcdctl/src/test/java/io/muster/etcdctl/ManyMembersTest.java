@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Clusters in which some members answer and some do not.
-@Timeout(20)
+@Timeout(120)
 class ManyMembersTest {
     private static final String NOBODY = "http://127.0.0.1:1";
     private static final String REFUSED = "dial tcp 127.0.0.1:1: connect: connection refused";

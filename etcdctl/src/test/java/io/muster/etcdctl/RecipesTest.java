@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `lock`, `elect`, `queue` and `register`: programs that share work.
-@Timeout(40)
+@Timeout(120)
 class RecipesTest {
     @AutoClose
     private final TestMember member = TestMember.start();

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,11 +125,10 @@ class CrosswiseTest {
 
     private void refusesEachOther(KeyspaceServer lonely) {
         // as long as an election takes, and once more
-        long until = System.nanoTime() + 2_500_000_000L;
-        eventually("the time to be over", () -> {
-            assertEquals(0, lonely.status().leaderId());
-            return System.nanoTime() > until;
-        });
+        Eventually.polling("no leader", Duration.ofMillis(5))
+                .during(Duration.ofMillis(2500))
+                .failFast(() -> lonely.status().leaderId() != 0)
+                .until(() -> true);
         lonely.close();
     }
 

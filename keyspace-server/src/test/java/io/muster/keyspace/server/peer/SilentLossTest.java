@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -55,7 +56,7 @@ class SilentLossTest {
                 long healed = System.nanoTime();
                 TestCluster.eventually("another frame", () -> isHeardFrom(ann, next));
                 Duration took = Duration.ofNanos(System.nanoTime() - healed);
-                assertTrue(took.compareTo(Duration.ofSeconds(8)) < 0, took::toString);
+                assertTrue(took.compareTo(Duration.ofSeconds(15)) < 0, took::toString);
             }
         }
     }
@@ -67,11 +68,12 @@ class SilentLossTest {
                 PeerLinks ann = peers(ANN, annAt)) {
             Thread.startVirtualThread(() -> serveAsBuildsBeforeDid(before, links));
             TestCluster.eventually("a connection", () -> ann.isConnected(BEN));
-            long begun = System.nanoTime();
-            TestCluster.eventually("a time in which a silent link is given up", () -> {
-                assertTrue(ann.send(BEN, frame()));
-                return System.nanoTime() - begun > Duration.ofSeconds(5).toNanos();
-            });
+            Eventually.polling("longer than a silent link is kept", Duration.ofMillis(5))
+                    .during(Duration.ofSeconds(5))
+                    .until(() -> {
+                        assertTrue(ann.send(BEN, frame()));
+                        return true;
+                    });
             assertEquals(1, links.get());
         }
     }

@@ -55,7 +55,7 @@ class NoMemoryTest {
     /// Each member holds all keys: what one cannot hold, none may take.
     @Test
     void allMembersRefuseWhatOneHasNoMemoryFor() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             long shortOne = leader % 3 + 1;
             cluster.set(leader, "/a", "1");

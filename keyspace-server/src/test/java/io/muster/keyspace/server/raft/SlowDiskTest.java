@@ -21,14 +21,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class SlowDiskTest {
     // Twice the election timeout of these members, and more.
-    private static final Duration SLOW = Duration.ofMillis(1200);
+    private static final Duration SLOW =
+            TestCluster.STABLE_ELECTION_TIMEOUT.multipliedBy(2).plusMillis(200);
 
     @TempDir
     private Path root;
 
     @Test
     void aLeaderWhoseDiskIsSlowStaysTheLeader() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             cluster.set(leader, "/a", "1");
             RaftStatus before = cluster.member(leader).status();
@@ -45,7 +46,7 @@ class SlowDiskTest {
 
     @Test
     void aLeaderKeepsFollowersWhoseDisksAreSlow() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             cluster.set(leader, "/a", "1");
             long term = cluster.member(leader).status().term();

@@ -52,6 +52,8 @@ import java.util.function.LongFunction;
 
 /// Real members in this process, on real sockets and real disks, that can be stopped, restarted and isolated.
 public final class TestCluster implements AutoCloseable {
+    static final Duration STABLE_ELECTION_TIMEOUT = Duration.ofMillis(1500);
+
     private static final long CLUSTER = 0xC1;
 
     // Short of space is a member here that has none.
@@ -60,6 +62,7 @@ public final class TestCluster implements AutoCloseable {
     private final Path root;
     private final LongFunction<Disk> disks;
     private final int snapshotCount;
+    private final Duration electionTimeout;
     private final List<MemberInfo> founders = new ArrayList<>();
     private long forced;
     private final List<MemberInfo> joiners = new ArrayList<>();
@@ -72,7 +75,8 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Long, Duration> clockErrors = new ConcurrentHashMap<>();
     private final List<String> halts = new CopyOnWriteArrayList<>();
 
-    private TestCluster(Path root, int size, int snapshotCount, LongFunction<Disk> disks) {
+    private TestCluster(Path root, int size, int snapshotCount, Duration electionTimeout, LongFunction<Disk> disks) {
+        this.electionTimeout = electionTimeout;
         this.disks = disks;
         this.root = root;
         this.snapshotCount = snapshotCount;
@@ -100,7 +104,15 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts members on disks of the test's.
     static TestCluster startOn(Path root, int size, int snapshotCount, LongFunction<Disk> disks) {
-        TestCluster cluster = new TestCluster(root, size, snapshotCount, disks);
+        return started(new TestCluster(root, size, snapshotCount, Duration.ofMillis(500), disks));
+    }
+
+    /// Starts members with a longer election timeout, for tests in which a busy machine must not change the leader.
+    static TestCluster startStable(Path root, int size) {
+        return started(new TestCluster(root, size, 10_000, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk()));
+    }
+
+    private static TestCluster started(TestCluster cluster) {
         cluster.ids().forEach(cluster::startMember);
         eventually("all members to count", () -> cluster.ids().stream().allMatch(cluster::counts));
         return cluster;
@@ -190,7 +202,7 @@ public final class TestCluster implements AutoCloseable {
                 new DataSettings(dataDir(id), null, Retention.DEFAULT, MIN_FREE_BYTES),
                 new RaftSettings(
                         Duration.ofMillis(50),
-                        Duration.ofMillis(500),
+                        electionTimeout,
                         snapshotCount,
                         Store.DEFAULT_HISTORY_SIZE,
                         false),
