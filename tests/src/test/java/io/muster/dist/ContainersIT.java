@@ -1,6 +1,5 @@
 package io.muster.dist;
 
-import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,17 +11,16 @@ import io.muster.dist.ContainerCluster.Member;
 import io.muster.testing.Eventually;
 import io.muster.testing.Prerequisites;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
-import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.startupcheck.OneShotStartupCheckStrategy;
 
@@ -139,16 +137,16 @@ class ContainersIT {
 
     /// A real etcd that comes into being through our discovery server, and whose etcdctl works on our members.
     @Test
-    void aRealEtcdLivesNextDoor(@TempDir Path directory) throws IOException {
+    void aRealEtcdLivesNextDoor() throws IOException {
         String withEtcd = DockerImages.derived(
                 "etcd",
                 image,
-                "ENTRYPOINT [\"/tmp/real-etcd\"]",
-                Files.copy(Tool.requireEtcd().program(), directory.resolve("real-etcd"), COPY_ATTRIBUTES),
-                Files.copy(
-                        Prerequisites.program("etcdctl", "etcd-client"),
-                        directory.resolve("real-etcdctl"),
-                        COPY_ATTRIBUTES));
+                "COPY real-etcd real-etcdctl /usr/bin/\nENTRYPOINT [\"/usr/bin/real-etcd\"]",
+                Map.of(
+                        "real-etcd",
+                        Tool.requireEtcd().program().toRealPath(),
+                        "real-etcdctl",
+                        Prerequisites.program("etcdctl", "etcd-client").toRealPath()));
 
         try (GenericContainer<?> handle = cluster.container(withEtcd, "neighbour", 2379)
                 .withEnv("ETCDCTL_API", "2")
@@ -165,7 +163,7 @@ class ContainersIT {
             assertTrue(client.set("/here", "too").ok());
 
             Container neighbour = new Container(handle, "neighbour");
-            String etcdctl = "/tmp/real-etcdctl --timeout=20s --total-timeout=60s"
+            String etcdctl = "real-etcdctl --timeout=20s --total-timeout=60s"
                     + " --endpoints=http://core-01:2379,http://core-02:2379,http://core-03:2379 ";
             neighbour.await(etcdctl + "cluster-health", health -> health.endsWith("cluster is healthy"));
             assertEquals("hello", neighbour.shell(etcdctl + "set /next-door hello"));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.NotFoundException;
+import io.muster.bench.Directories;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -12,7 +13,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /// The images of the Docker suites, built from local files by the first test JVM that needs one. The tag is a hash of
@@ -30,14 +34,12 @@ final class DockerImages {
 
     /// Stock Debian.
     static String debian(DebianRootFs system) {
-        DockerClient docker = DockerEngine.client();
         Path tar = system.tar();
-        String inputs = Fingerprint.of(tar.toString(), String.valueOf(tar.toFile().lastModified()));
-        return ensure("debian-" + system.variant(), inputs, image -> {
-            try (InputStream in = Files.newInputStream(tar)) {
-                docker.createImageCmd(image, in).exec();
-            }
-        });
+        String tag = Fingerprint.of(tar.toString(), String.valueOf(tar.toFile().lastModified()));
+        return ensure(
+                "debian-" + system.variant(),
+                tag,
+                image -> build(image, "FROM scratch\nADD rootfs.tar /", Map.of("rootfs.tar", tar)));
     }
 
     /// Debian with the package's files. `dpkg --configure muster` completes the installation.
@@ -45,13 +47,13 @@ final class DockerImages {
         return derived(
                 "unpacked-" + system.variant(),
                 debian(system),
-                "RUN dpkg --unpack /tmp/muster_*.deb && rm /tmp/muster_*.deb",
-                Packed.once().debian());
+                "COPY muster.deb /tmp/\nRUN dpkg --unpack /tmp/muster.deb && rm /tmp/muster.deb",
+                Map.of("muster.deb", Packed.once().debian()));
     }
 
     /// Debian with the package installed.
     static String installed(DebianRootFs system) {
-        return derived("installed-" + system.variant(), unpacked(system), "RUN dpkg --configure muster");
+        return derived("installed-" + system.variant(), unpacked(system), "RUN dpkg --configure muster", Map.of());
     }
 
     /// What `./muster container` makes of a distribution.
@@ -67,19 +69,36 @@ final class DockerImages {
         });
     }
 
-    /// Another image plus Dockerfile instructions, which find the given files in `/tmp`.
-    static String derived(String kind, String parent, String instructions, Path... files) {
-        String dockerfile = "FROM " + parent + (files.length == 0 ? "\n" : "\nCOPY files/* /tmp/\n") + instructions;
-        return ensure(kind, Fingerprint.of(dockerfile, Fingerprint.ofFiles(files)), image -> {
-            ImageFromDockerfile build = new ImageFromDockerfile(image, false)
-                    .withFileFromString("Dockerfile", dockerfile)
-                    .withBuildImageCmdModifier(
-                            command -> command.withForcerm(true).withNetworkMode("none"));
-            for (Path file : files) {
-                build.withFileFromPath("files/" + file.getFileName(), file);
+    /// Another image plus Dockerfile instructions.
+    ///
+    /// @param files the build context, by name
+    static String derived(String kind, String parent, String instructions, Map<String, Path> files) {
+        String dockerfile = "FROM " + parent + "\n" + instructions;
+        String contents = Fingerprint.ofFiles(files.values().stream().sorted().toArray(Path[]::new));
+        return ensure(kind, Fingerprint.of(dockerfile, contents), image -> build(image, dockerfile, files));
+    }
+
+    /// Testcontainers' `ImageFromDockerfile` would spend seconds on compressing the context.
+    private static void build(String image, String dockerfile, Map<String, Path> files) throws IOException {
+        Path context = Files.createTempDirectory("muster-context-");
+        try {
+            Files.writeString(context.resolve("Dockerfile"), dockerfile);
+            for (Map.Entry<String, Path> file : files.entrySet()) {
+                Files.createSymbolicLink(context.resolve(file.getKey()), file.getValue());
             }
-            build.get();
-        });
+            Process tar = new ProcessBuilder("tar", "--dereference", "-C", context.toString(), "-cf", "-", ".").start();
+            try (InputStream archive = tar.getInputStream()) {
+                DockerEngine.client()
+                        .buildImageCmd(archive)
+                        .withTags(Set.of(image))
+                        .withForcerm(true)
+                        .withNetworkMode("none")
+                        .start()
+                        .awaitImageId(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            }
+        } finally {
+            Directories.delete(context);
+        }
     }
 
     private static String ensure(String kind, String tag, Build build) {
