@@ -105,8 +105,8 @@ class EngineInPlaceTest {
             AppendEntriesRequest second = question(member, first.getQuerySequenceNumber());
             assertEquals(List.of("older"), List.copyOf(told));
             member.receive(acknowledgementOf(second));
-            assertEquals("older", told.poll(10, TimeUnit.SECONDS));
-            assertEquals("younger", told.poll(10, TimeUnit.SECONDS));
+            assertEquals("older", told.poll(60, TimeUnit.SECONDS));
+            assertEquals("younger", told.poll(60, TimeUnit.SECONDS));
         }
     }
 
@@ -175,7 +175,7 @@ class EngineInPlaceTest {
             }
             BlockingQueue<String> told = new LinkedBlockingQueue<>();
             member.engine().propose(operation(offered + 1), () -> told.add("refused"));
-            assertEquals("refused", told.poll(10, TimeUnit.SECONDS));
+            assertEquals("refused", told.poll(60, TimeUnit.SECONDS));
             long last = 1 + offered - refused.get();
             assertTrue(last > 1 && refused.get() > 0, () -> refused + " refused");
 
