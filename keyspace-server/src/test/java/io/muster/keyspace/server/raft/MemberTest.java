@@ -18,7 +18,7 @@ class MemberTest {
 
     @Test
     void aWriteOnAnyMemberIsReadThereAtOnceAndOnTheOthersWhenItMustBe() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             cluster.awaitLeader();
             for (long id : cluster.ids()) {
                 assertInstanceOf(Event.class, cluster.set(id, "/on-" + id, "v" + id));
@@ -32,7 +32,7 @@ class MemberTest {
 
     @Test
     void everyMemberPublishesItself() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             eventually(
                     "all members to be published", () -> cluster.ids().stream().allMatch(id -> cluster.member(id)
                             .members()
@@ -43,7 +43,7 @@ class MemberTest {
 
     @Test
     void everyAppendIsCountedOnBothSides() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             cluster.set(leader, "/a", "1");
             eventually("both followers to acknowledge what they were sent", () -> {
@@ -63,7 +63,7 @@ class MemberTest {
 
     @Test
     void appendsThatAFollowerDoesNotAnswerFail() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             cluster.set(leader, "/a", "1");
             long lost = cluster.awaitFollower();
@@ -76,7 +76,7 @@ class MemberTest {
 
     @Test
     void whatWasAcknowledgedSurvivesARestartOfAll() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             cluster.awaitLeader();
             for (int i = 0; i < 50; i++) {
                 cluster.set(1 + i % 3, "/k" + i, "v" + i);
@@ -92,7 +92,7 @@ class MemberTest {
 
     @Test
     void theOthersGoOnWhenTheLeaderStops() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long first = cluster.awaitLeader();
             cluster.set(first, "/before", "1");
             cluster.stop(first);
