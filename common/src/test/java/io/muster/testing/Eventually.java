@@ -1,6 +1,7 @@
 package io.muster.testing;
 
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -63,7 +64,7 @@ public final class Eventually {
                             return false;
                         }
                     });
-            return result.get();
+            return Objects.requireNonNull(result.get());
         } catch (ConditionTimeoutException e) {
             Exception cause = failure.get();
             throw new IllegalStateException(
