@@ -77,11 +77,6 @@ record BlockingKeyspace(Keyspace keyspace, Consistency reads) {
         };
     }
 
-    /// The exception for an answer that does not concern keys.
-    static IllegalStateException unexpectedOutcome() {
-        return new IllegalStateException("the keyspace's answer does not concern keys");
-    }
-
     static RegistryUnavailable unavailable(Failure failure) {
         return new RegistryUnavailable(failure.code().message() + ": " + failure.cause());
     }

@@ -39,14 +39,6 @@ public sealed interface Registration {
         }
     }
 
-    /// The URLs at which other members reach the node.
-    default List<String> urls() {
-        return switch (this) {
-            case Named named -> named.peerUrls();
-            case AddressOnly bare -> List.of(bare.peerUrl());
-        };
-    }
-
     /// The reason why a value would make every node of the cluster give up.
     final class Invalid extends Exception {
         private static final long serialVersionUID = 1L;

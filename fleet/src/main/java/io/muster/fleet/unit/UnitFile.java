@@ -17,8 +17,6 @@ public record UnitFile(List<UnitOption> options) {
     /// The longest line that systemd's own parser, and the original, read.
     static final int LINE_MAX = 2048;
 
-    private static final int SHORT_HASH = 7;
-
     public UnitFile {
         Map<String, List<UnitOption>> sections = new LinkedHashMap<>();
         options.forEach(option -> sections.computeIfAbsent(option.section(), _ -> new ArrayList<>())
@@ -60,11 +58,6 @@ public record UnitFile(List<UnitOption> options) {
     /// The digest in 40 hexadecimal digits.
     public String hash() {
         return HexFormat.of().formatHex(digest());
-    }
-
-    /// The hash as lists show it.
-    public String shortHash() {
-        return hash().substring(0, SHORT_HASH);
     }
 
     /// The values of an option, in order.

@@ -92,7 +92,7 @@ public final class Store {
     /// @param now used only for the times to live
     public Survey survey(Instant now) {
         State s = state;
-        return new Survey(s.root, s.index, now, hub::slots);
+        return new Survey(s.root, now, hub::slots);
     }
 
     private Outcome look(Read read, Instant now) {

@@ -15,13 +15,11 @@ import java.util.function.Supplier;
 /// no longer because there are a million other keys. Hidden keys are only found by their own names.
 public final class Survey {
     private final Tree.Directory root;
-    private final long index;
     private final Instant now;
     private final Supplier<List<HistorySlot>> history;
 
-    Survey(Tree.Directory root, long index, Instant now, Supplier<List<HistorySlot>> history) {
+    Survey(Tree.Directory root, Instant now, Supplier<List<HistorySlot>> history) {
         this.root = root;
-        this.index = index;
         this.now = now;
         this.history = history;
     }
@@ -43,11 +41,6 @@ public final class Survey {
     /// @param looked the number of keys that were compared
     /// @param next the key to go on after; null at the end
     public record Findings(List<Row> rows, int looked, Optional<Key> next) {}
-
-    /// The index of the last change.
-    public long index() {
-        return index;
-    }
 
     /// The node alone, without what is in it.
     public Optional<Row> find(Key key) {

@@ -48,11 +48,6 @@ final class ByteReader {
         this.bytes = new byte[PIECE];
     }
 
-    /// Reads the version number at the start of each format.
-    void version(int known) {
-        version(known, known);
-    }
-
     /// Reads the version number at the start of each format, when several are known.
     int version(int oldest, int newest) {
         int version = octet();

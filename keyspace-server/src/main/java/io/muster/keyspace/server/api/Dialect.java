@@ -100,11 +100,6 @@ public enum Dialect {
         return this == V0_4;
     }
 
-    /// Whether the leader removes members that are silent for long, or beyond the configured number.
-    boolean keepsMembers() {
-        return this == V0_4;
-    }
-
     /// The response to malformed fields.
     ///
     /// @param index the store's index, which the later generations omit here

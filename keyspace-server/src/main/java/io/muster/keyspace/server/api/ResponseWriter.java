@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.api;
 
-import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Outcome;
@@ -77,11 +76,6 @@ final class ResponseWriter {
         response.setStatus(200);
         keyHeaders(response, startIndex);
         raftHeaders(response);
-    }
-
-    /// Sends an internal error of the member in the form of a failure.
-    void internalFailure(String cause, Response response, Callback callback) {
-        outcome(new Failure(ErrorCode.RAFT_INTERNAL, cause, 0), response, callback);
     }
 
     private void keyHeaders(Response response, long index) {

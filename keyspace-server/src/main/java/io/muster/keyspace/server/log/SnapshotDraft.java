@@ -37,11 +37,6 @@ public final class SnapshotDraft extends OutputStream {
         return path;
     }
 
-    /// The bytes of state written so far.
-    long length() {
-        return length;
-    }
-
     @Override
     public void write(int octet) throws IOException {
         write(new byte[] {(byte) octet}, 0, 1);

@@ -15,8 +15,4 @@ public record Group(Set<Long> members, Set<Long> voters, long sinceIndex, boolea
         members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
         voters = Collections.unmodifiableSortedSet(new TreeSet<>(voters));
     }
-
-    boolean hasLearners() {
-        return members.size() > voters.size();
-    }
 }
