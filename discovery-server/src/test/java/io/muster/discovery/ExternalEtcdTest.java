@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.KeyspaceServer;
+import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Ports;
@@ -44,7 +45,7 @@ class ExternalEtcdTest {
     static void start(@TempDir Path directory) throws Exception {
         etcdUrl = "http://127.0.0.1:" + Ports.free();
         String peer = "http://127.0.0.1:" + Ports.free();
-        etcd = KeyspaceServer.start(ServerConfig.parse(
+        etcd = (KeyspaceServer) RunningServer.start(ServerConfig.parse(
                 List.of(
                         "--data-dir=" + directory,
                         "--listen-client-urls=" + etcdUrl,

@@ -115,6 +115,6 @@ final class TestMachines {
     }
 
     private void report(StoredUnit unit, String machine, String active, String sub) {
-        registry.report(new UnitStatus(unit.name(), machine, unit.file().hash(), "loaded", active, sub), TTL);
+        registry.report(new UnitStatus(unit.name(), machine, unit.file().hash(), "loaded", active, sub, ""), TTL);
     }
 }

@@ -249,8 +249,8 @@ class ApiTest {
 
     @Test
     void statesAreThoseOfTheMachines() throws Exception {
-        registry.report(new UnitStatus("s.service", "m1", "aa", "loaded", "active", "running"), TTL);
-        registry.report(new UnitStatus("s.service", "m2", "aa", "loaded", "failed", "failed"), TTL);
+        registry.report(new UnitStatus("s.service", "m1", "aa", "loaded", "active", "running", ""), TTL);
+        registry.report(new UnitStatus("s.service", "m2", "aa", "loaded", "failed", "failed", ""), TTL);
         String second =
                 "{\"hash\":\"aa\",\"machineID\":\"m2\",\"name\":\"s.service\",\"systemdActiveState\":\"failed\","
                         + "\"systemdLoadState\":\"loaded\",\"systemdSubState\":\"failed\"}";

@@ -79,7 +79,7 @@ class RegistryTest {
         assertFalse(registry.place("a.service", OTHER), "it has a machine");
         assertEquals(
                 TargetState.INACTIVE, registry.unit("a.service").orElseThrow().current());
-        var status = new UnitStatus("a.service", MACHINE, FILE.hash(), "loaded", "active", "running");
+        var status = new UnitStatus("a.service", MACHINE, FILE.hash(), "loaded", "active", "running", "");
         registry.report(status, TTL);
         assertEquals(List.of(status), registry.statuses());
         assertEquals(

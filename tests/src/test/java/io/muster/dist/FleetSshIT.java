@@ -134,7 +134,7 @@ class FleetSshIT {
             UnitFile file = UnitFile.parse("[Service]\nExecStart=/bin/sleep 9\n");
             registry.put("a.service", file, TargetState.LAUNCHED);
             registry.place("a.service", MACHINE);
-            registry.report(new UnitStatus("a.service", MACHINE, file.hash(), "loaded", "active", "running"), TTL);
+            registry.report(new UnitStatus("a.service", MACHINE, file.hash(), "loaded", "active", "running", ""), TTL);
             registry.beat("a.service", MACHINE, TTL);
         }
     }

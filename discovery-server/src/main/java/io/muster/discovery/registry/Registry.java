@@ -47,12 +47,7 @@ public final class Registry implements AutoCloseable {
     /// @param clock the source of all recorded times
     /// @param capacity the limits on stored data
     public record Settings(
-            Lifetimes lifetimes, boolean permissive, boolean shared, InstantSource clock, Capacity capacity) {
-        /// Settings with the default limits.
-        public Settings(Lifetimes lifetimes, boolean permissive, boolean shared, InstantSource clock) {
-            this(lifetimes, permissive, shared, clock, Capacity.DEFAULT);
-        }
-    }
+            Lifetimes lifetimes, boolean permissive, boolean shared, InstantSource clock, Capacity capacity) {}
 
     /// @param begun the time of the request
     private record Probe(Instant begun, CompletableFuture<Void> answer) {}

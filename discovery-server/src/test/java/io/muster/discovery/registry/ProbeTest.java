@@ -17,7 +17,7 @@ class ProbeTest {
     void probeIsReusedForSomeSecondsWithoutAWrite() {
         ManualClock clock = new ManualClock(Instant.parse("2026-01-01T00:00:00Z"));
         Keyspace keyspace = new LocalKeyspace(clock);
-        Registry.Settings settings = new Registry.Settings(Lifetimes.DEFAULT, false, false, clock);
+        Registry.Settings settings = new Registry.Settings(Lifetimes.DEFAULT, false, false, clock, Capacity.DEFAULT);
         try (Registry registry = new Registry(keyspace, settings, new Random(1))) {
             long before = keyspace.index();
             for (int i = 0; i < 10; i++) {

@@ -40,7 +40,7 @@ final class ScenarioStage implements Story.Stage, AutoCloseable {
     private Token secret = token;
 
     ScenarioStage(boolean permissive) {
-        registry = new Registry(keyspace, new Registry.Settings(LIFETIMES, permissive, false, clock), new Random(1));
+        registry = new Registry(keyspace, new Registry.Settings(LIFETIMES, permissive, false, clock, Capacity.DEFAULT), new Random(1));
     }
 
     @Override

@@ -17,10 +17,6 @@ public record UnitStatus(
     /// The load state of a unit whose file could not be installed.
     public static final String NOT_FOUND = "not-found";
 
-    public UnitStatus(String name, String machine, String hash, String loadState, String activeState, String subState) {
-        this(name, machine, hash, loadState, activeState, subState, "");
-    }
-
     public boolean isLoaded() {
         return !loadState.equals(NOT_FOUND);
     }

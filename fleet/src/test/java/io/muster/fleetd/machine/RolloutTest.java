@@ -12,7 +12,7 @@ class RolloutTest {
     private long now;
 
     private static UnitStatus status(String machine, String hash, String active) {
-        return new UnitStatus("g.service", machine, hash, "loaded", active, "");
+        return new UnitStatus("g.service", machine, hash, "loaded", active, "", "");
     }
 
     private boolean proceeds(UnitStatus... statuses) {

@@ -75,25 +75,6 @@ public final class KeyspaceServer implements RunningServer {
         }
     }
 
-    /// Starts a member, and returns when it listens. It may not have a leader yet. With a discovery URL and
-    /// no data, this waits for the other founders.
-    ///
-    /// @throws StartFailure with a line for the user; nothing stays open
-    /// @throws InterruptedException when interrupted while waiting; nothing stays open
-    public static KeyspaceServer start(ServerConfig config) throws StartFailure, InterruptedException {
-        return switch (RunningServer.start(config)) {
-            case KeyspaceServer server -> server;
-            case ProxyServer proxy -> {
-                proxy.close();
-                throw new StartFailure("this starts a member, not a proxy; omit --proxy");
-            }
-            case StandbyServer standby -> {
-                standby.close();
-                throw new StartFailure("the cluster has no room for another member; raise activeSize");
-            }
-        };
-    }
-
     /// Starts a member whose identity is known.
     ///
     /// @param sockets closed together with the member

@@ -56,7 +56,7 @@ class AccessOnEveryMemberTest {
                     "--listen-peer-urls=http://127.0.0.1:" + peers.get(i),
                     "--initial-advertise-peer-urls=http://127.0.0.1:" + peers.get(i),
                     "--initial-cluster=" + cluster);
-            starts.add(() -> KeyspaceServer.start(ServerConfig.parse(flags, Map.of())));
+            starts.add(() -> (KeyspaceServer) RunningServer.start(ServerConfig.parse(flags, Map.of())));
         }
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Future<KeyspaceServer> started : threads.invokeAll(starts)) {

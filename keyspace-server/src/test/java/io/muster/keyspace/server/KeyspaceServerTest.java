@@ -171,7 +171,7 @@ class KeyspaceServerTest {
     }
 
     private KeyspaceServer start(List<String> flags) throws StartFailure, InterruptedException {
-        KeyspaceServer server = KeyspaceServer.start(ServerConfig.parse(flags, Map.of()));
+        KeyspaceServer server = (KeyspaceServer) RunningServer.start(ServerConfig.parse(flags, Map.of()));
         synchronized (running) {
             running.add(server);
         }

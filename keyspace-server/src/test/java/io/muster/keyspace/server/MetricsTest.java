@@ -41,7 +41,7 @@ class MetricsTest {
     void start() throws Exception {
         String client = URL + port;
         String peer = URL + Ports.free();
-        server = KeyspaceServer.start(ServerConfig.parse(
+        server = (KeyspaceServer) RunningServer.start(ServerConfig.parse(
                 List.of(
                         "--name=m1",
                         "--data-dir=" + dir.resolve("m1"),

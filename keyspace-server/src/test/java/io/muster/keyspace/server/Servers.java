@@ -91,7 +91,7 @@ final class Servers implements AutoCloseable {
     }
 
     KeyspaceServer start(Place place, String... more) throws StartFailure, InterruptedException {
-        KeyspaceServer server = KeyspaceServer.start(ServerConfig.parse(place.flags(more), Map.of()));
+        KeyspaceServer server = (KeyspaceServer) RunningServer.start(ServerConfig.parse(place.flags(more), Map.of()));
         running.add(server);
         return server;
     }

@@ -29,39 +29,4 @@ public record ClientSettings(
     public ClientSettings {
         corsOrigins = List.copyOf(corsOrigins);
     }
-
-    /// These settings with another dialect.
-    public ClientSettings in(Dialect other) {
-        return new ClientSettings(other, maxRequestBytes, corsOrigins, hosts, limits, profiles, fleetLock, pages);
-    }
-
-    /// These settings with another body limit.
-    public ClientSettings withMaxRequestBytes(int bytes) {
-        return new ClientSettings(dialect, bytes, corsOrigins, hosts, limits, profiles, fleetLock, pages);
-    }
-
-    /// These settings with other permitted origins.
-    public ClientSettings withCorsOrigins(List<String> origins) {
-        return new ClientSettings(dialect, maxRequestBytes, origins, hosts, limits, profiles, fleetLock, pages);
-    }
-
-    /// These settings with other limits.
-    public ClientSettings within(ClientLimits others) {
-        return new ClientSettings(dialect, maxRequestBytes, corsOrigins, hosts, others, profiles, fleetLock, pages);
-    }
-
-    /// These settings with profiles of the process.
-    public ClientSettings withProfiles() {
-        return new ClientSettings(dialect, maxRequestBytes, corsOrigins, hosts, limits, true, fleetLock, pages);
-    }
-
-    /// These settings with the reboot lock for FleetLock's clients.
-    public ClientSettings withFleetLock() {
-        return new ClientSettings(dialect, maxRequestBytes, corsOrigins, hosts, limits, profiles, true, pages);
-    }
-
-    /// These settings without pages.
-    public ClientSettings withoutPages() {
-        return new ClientSettings(dialect, maxRequestBytes, corsOrigins, hosts, limits, profiles, fleetLock, false);
-    }
 }

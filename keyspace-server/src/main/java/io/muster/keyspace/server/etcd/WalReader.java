@@ -54,18 +54,12 @@ final class WalReader {
         this.taker = taker;
     }
 
-    /// Reads files that follow each other.
-    ///
-    /// @throws Damage when a record is damaged or contradicts the ones before
-    static End read(List<Path> files, Taker taker) throws IOException {
-        return new WalReader(taker).readOn(files, false);
-    }
-
     /// Reads what has come since the last call.
     ///
     /// @param files files that follow each other, with the one where the last call ended
     /// @param isGrowing whether an etcd still writes. What is not sound at the end is then not there yet
-    /// @throws Damage as above, also when the files do not go on from the last call
+    /// @throws Damage when a record is damaged or contradicts the ones before, or the files do not go on from the
+    ///     last call
     End readOn(List<Path> files, boolean isGrowing) throws IOException {
         End before = end;
         int next = before == null ? 0 : files.indexOf(before.file());

@@ -54,7 +54,7 @@ class ConsoleTest {
 
     @Test
     void withoutPagesBrowsersGetThemToo() throws Exception {
-        try (LocalServer plain = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.withoutPages())) {
+        try (LocalServer plain = LocalServer.start(new ManualClock(), TestSettings.withoutPages())) {
             HttpRequest request = HttpRequest.newBuilder(plain.uri("/"))
                     .header("Accept", HTML)
                     .build();
@@ -134,7 +134,7 @@ class ConsoleTest {
     @Test
     void pagesOfOthersMayNotSendForms() throws Exception {
         try (LocalServer open =
-                LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.withCorsOrigins(java.util.List.of("*")))) {
+                LocalServer.start(new ManualClock(), TestSettings.withCorsOrigins(java.util.List.of("*")))) {
             String form = "action=create&name=x&value=1";
             for (String origin : new String[] {"http://elsewhere.example", "null"}) {
                 HttpRequest.Builder request = HttpRequest.newBuilder(open.uri("/keys"))

@@ -54,7 +54,7 @@ class CorsTest {
     }
 
     private static LocalServer start(String... origins) throws IOException {
-        return LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.withCorsOrigins(List.of(origins)));
+        return LocalServer.start(new ManualClock(), TestSettings.withCorsOrigins(List.of(origins)));
     }
 
     private static Answer get(LocalServer server, String method, String path, String origin) throws IOException {

@@ -22,7 +22,7 @@ class FleetLockTest {
 
     @BeforeEach
     void start() throws IOException {
-        server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.withFleetLock());
+        server = LocalServer.start(new ManualClock(), TestSettings.withFleetLock());
     }
 
     @AfterEach

@@ -32,7 +32,7 @@ class LargeResponseTest {
             assertEquals(all, client.exchange("GET", "/v2/keys/?recursive=true").body());
             assertEquals(200, client.exchange("HEAD", "/v2/keys/b").status());
         }
-        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.in(Dialect.V0_4));
+        try (LocalServer server = LocalServer.start(new ManualClock(), TestSettings.in(Dialect.V0_4));
                 WireClient client = new WireClient(server.uri("/"))) {
             String body = client.exchange("PUT", "/v2/keys/b", "value=" + VALUE).body();
             assertEquals('}', body.charAt(body.length() - 1));

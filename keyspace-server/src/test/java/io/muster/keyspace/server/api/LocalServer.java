@@ -76,7 +76,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     static LocalServer start(int maxRequestBytes) throws IOException {
-        return start(new ManualClock(), ClientSettings.DEFAULT.withMaxRequestBytes(maxRequestBytes));
+        return start(new ManualClock(), TestSettings.withMaxRequestBytes(maxRequestBytes));
     }
 
     public URI uri(String pathAndQuery) {

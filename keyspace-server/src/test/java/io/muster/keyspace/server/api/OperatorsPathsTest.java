@@ -21,7 +21,7 @@ class OperatorsPathsTest {
 
     @Test
     void monitoringStaysOpenAndTheRestAsksForRoot() throws IOException {
-        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.withProfiles())) {
+        try (LocalServer server = LocalServer.start(new ManualClock(), TestSettings.withProfiles())) {
             assertEquals(
                     204, ask(server, "PUT", LOG, "", "{\"Level\":\"INFO\"}").status());
             assertTrue(ask(server, "GET", "/debug/vars", "", "").body().contains("cmdline"));

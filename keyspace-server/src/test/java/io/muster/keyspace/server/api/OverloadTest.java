@@ -202,7 +202,7 @@ class OverloadTest {
     }
 
     private LocalServer start(ClientLimits limits) throws IOException {
-        LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.within(limits));
+        LocalServer server = LocalServer.start(new ManualClock(), TestSettings.within(limits));
         open.add(server);
         return server;
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class ProfilesTest {
     @Test
     void threadsAndClassesAreShownAsText() throws IOException {
-        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.withProfiles());
+        try (LocalServer server = LocalServer.start(new ManualClock(), TestSettings.withProfiles());
                 WireClient client = new WireClient(server.uri(""))) {
             assertTrue(client.exchange("GET", "/debug/pprof/").body().contains("goroutine"));
             String threads =

@@ -42,7 +42,7 @@ class RecordedCasesTest {
     }
 
     private Stream<DynamicTest> tests(Dialect dialect) throws IOException {
-        LocalServer started = LocalServer.start(clock, ClientSettings.DEFAULT.in(dialect));
+        LocalServer started = LocalServer.start(clock, TestSettings.in(dialect));
         server = started;
         ObjectMapper json = new ObjectMapper();
         List<DynamicTest> tests = new ArrayList<>();

@@ -17,7 +17,7 @@ class V04DialectTest {
 
     @BeforeEach
     void startServer() throws IOException {
-        server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT.in(Dialect.V0_4));
+        server = LocalServer.start(new ManualClock(), TestSettings.in(Dialect.V0_4));
     }
 
     @AfterEach

@@ -117,7 +117,7 @@ class ReplayTest {
         log.save(root.resolve("log"));
         Replay replay = new Replay(Namespaces.EMPTY, new EtcdGroup(List.of(), List.of()), NOW);
         EtcdLog read = new EtcdLog(0, 0, replay::apply);
-        WalReader.read(List.of(root.resolve("log")), read);
+        new WalReader(read).readOn(List.of(root.resolve("log")), false);
         assertEquals(1, read.committed());
 
         Store other = new Store(Store.DEFAULT_HISTORY_SIZE);
@@ -162,7 +162,7 @@ class ReplayTest {
         Files.write(file, log.bytes());
         Replay replay = new Replay(Namespaces.EMPTY, new EtcdGroup(List.of(), List.of()), NOW);
         EtcdLog read = new EtcdLog(0, 0, replay::apply);
-        WalReader.read(List.of(file), read);
+        new WalReader(read).readOn(List.of(file), false);
         for (EtcdEntry entry : read.uncommitted()) {
             replay.apply(entry);
         }

@@ -101,11 +101,12 @@ class WalReaderTest {
 
     private List<String> read(String... names) throws IOException {
         List<String> read = new ArrayList<>();
-        WalReader.read(Arrays.stream(names).map(this::file).toList(), record -> {
+        var reader = new WalReader(record -> {
             if (record.kind() == RECORD) {
                 read.add(record.content().toStringUtf8());
             }
         });
+        reader.readOn(Arrays.stream(names).map(this::file).toList(), false);
         return read;
     }
 }

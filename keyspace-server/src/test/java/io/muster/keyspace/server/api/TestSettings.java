@@ -1,0 +1,95 @@
+package io.muster.keyspace.server.api;
+
+import static io.muster.keyspace.server.api.ClientSettings.DEFAULT;
+
+import io.muster.keyspace.server.web.ClientLimits;
+import java.util.List;
+
+/// The default settings of a client port, each with one change.
+final class TestSettings {
+    private TestSettings() {}
+
+    static ClientSettings in(Dialect dialect) {
+        return new ClientSettings(
+                dialect,
+                DEFAULT.maxRequestBytes(),
+                DEFAULT.corsOrigins(),
+                DEFAULT.hosts(),
+                DEFAULT.limits(),
+                DEFAULT.profiles(),
+                DEFAULT.fleetLock(),
+                DEFAULT.pages());
+    }
+
+    static ClientSettings withMaxRequestBytes(int bytes) {
+        return new ClientSettings(
+                DEFAULT.dialect(),
+                bytes,
+                DEFAULT.corsOrigins(),
+                DEFAULT.hosts(),
+                DEFAULT.limits(),
+                DEFAULT.profiles(),
+                DEFAULT.fleetLock(),
+                DEFAULT.pages());
+    }
+
+    static ClientSettings withCorsOrigins(List<String> origins) {
+        return new ClientSettings(
+                DEFAULT.dialect(),
+                DEFAULT.maxRequestBytes(),
+                origins,
+                DEFAULT.hosts(),
+                DEFAULT.limits(),
+                DEFAULT.profiles(),
+                DEFAULT.fleetLock(),
+                DEFAULT.pages());
+    }
+
+    static ClientSettings within(ClientLimits limits) {
+        return new ClientSettings(
+                DEFAULT.dialect(),
+                DEFAULT.maxRequestBytes(),
+                DEFAULT.corsOrigins(),
+                DEFAULT.hosts(),
+                limits,
+                DEFAULT.profiles(),
+                DEFAULT.fleetLock(),
+                DEFAULT.pages());
+    }
+
+    static ClientSettings withProfiles() {
+        return new ClientSettings(
+                DEFAULT.dialect(),
+                DEFAULT.maxRequestBytes(),
+                DEFAULT.corsOrigins(),
+                DEFAULT.hosts(),
+                DEFAULT.limits(),
+                true,
+                DEFAULT.fleetLock(),
+                DEFAULT.pages());
+    }
+
+    static ClientSettings withFleetLock() {
+        return new ClientSettings(
+                DEFAULT.dialect(),
+                DEFAULT.maxRequestBytes(),
+                DEFAULT.corsOrigins(),
+                DEFAULT.hosts(),
+                DEFAULT.limits(),
+                DEFAULT.profiles(),
+                true,
+                DEFAULT.pages());
+    }
+
+    static ClientSettings withoutPages() {
+        return new ClientSettings(
+                DEFAULT.dialect(),
+                DEFAULT.maxRequestBytes(),
+                DEFAULT.corsOrigins(),
+                DEFAULT.hosts(),
+                DEFAULT.limits(),
+                DEFAULT.profiles(),
+                DEFAULT.fleetLock(),
+                false);
+    }
+}
