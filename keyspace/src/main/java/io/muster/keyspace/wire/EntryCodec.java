@@ -1,10 +1,9 @@
 package io.muster.keyspace.wire;
 
 import io.muster.keyspace.Command;
-import io.muster.keyspace.store.Entry;
 import java.util.List;
 
-/// The encoding of a log entry, and of a batch of commands on its way to the leader, which has no time yet.
+/// The encoding of a batch of commands, in the log and on its way to the leader.
 /// The first byte is the format's version. Within one format, a number never changes its meaning.
 public final class EntryCodec {
     private static final int VERSION = 1;
@@ -18,25 +17,6 @@ public final class EntryCodec {
     private static final int TAKEN_OVER = 3;
 
     private EntryCodec() {}
-
-    public static byte[] encode(Entry entry) {
-        return new ByteWriter(128)
-                .octet(version(entry.commands()))
-                .instant(entry.time())
-                .list(entry.commands(), CommandCodec::write)
-                .toByteArray();
-    }
-
-    /// Reads the bytes of [#encode].
-    ///
-    /// @throws MalformedBytesException when the bytes are not an entry
-    public static Entry decode(byte[] bytes) {
-        var in = new ByteReader("log entry", bytes);
-        in.version(VERSION, TAKEN_OVER);
-        var entry = new Entry(in.instant(), in.list(CommandCodec::read));
-        in.end();
-        return entry;
-    }
 
     public static byte[] encodeBatch(List<Command> commands) {
         return encodeBatch(0, commands);
@@ -71,7 +51,7 @@ public final class EntryCodec {
         return commands;
     }
 
-    /// Whether an entry or a batch with this first byte contains a [Command.SetClock].
+    /// Whether a batch with this first byte contains a [Command.SetClock].
     public static boolean setsClock(byte first) {
         return first == WITH_CLOCK;
     }

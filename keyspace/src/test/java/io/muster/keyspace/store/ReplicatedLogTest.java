@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.wire.EntryCodec;
 import io.muster.keyspace.wire.SnapshotCodec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -30,11 +31,11 @@ class ReplicatedLogTest {
         var commands = new RandomCommands(random);
         var leader = new Store(HISTORY_SIZE);
         List<Member> members = List.of(new Member(), new Member(), new Member());
-        List<byte[]> log = new ArrayList<>();
+        List<Logged> log = new ArrayList<>();
         for (int i = 0; i < 120; i++) {
             Entry entry = commands.entry(leader.index());
             leader.apply(entry);
-            log.add(EntryCodec.encode(entry));
+            log.add(new Logged(entry.time(), EntryCodec.encodeBatch(entry.commands())));
             for (Member member : members) {
                 switch (random.nextInt(20)) {
                     case 0 -> member.restart();
@@ -52,14 +53,21 @@ class ReplicatedLogTest {
         }
     }
 
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Logged(Instant time, byte[] batch) {
+        Entry decode() {
+            return new Entry(time, EntryCodec.decodeBatch(batch));
+        }
+    }
+
     /// A member that reads the log at its own pace, restarts from its own snapshots, and is helped with the leader's.
     private static final class Member {
         private Store store = new Store(HISTORY_SIZE);
         private int applied;
 
-        void catchUp(List<byte[]> log, int end) {
+        void catchUp(List<Logged> log, int end) {
             while (applied < end) {
-                store.apply(EntryCodec.decode(log.get(applied++)));
+                store.apply(log.get(applied++).decode());
             }
         }
 

@@ -16,7 +16,6 @@ import io.muster.keyspace.access.User;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.store.Entry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -50,8 +49,8 @@ class EntryCodecTest {
 
     @Test
     void everyKindOfCommandComesBack() {
-        var entry = new Entry(Instant.parse("1969-12-31T23:59:59.999999999Z"), EVERY_KIND);
-        assertEquals(entry, EntryCodec.decode(EntryCodec.encode(entry)));
+        List<Command> early = List.of(new Command.SetClock(Instant.parse("1969-12-31T23:59:59.999999999Z")));
+        assertEquals(early, EntryCodec.decodeBatch(EntryCodec.encodeBatch(early)));
         assertEquals(EVERY_KIND, EntryCodec.decodeBatch(EntryCodec.encodeBatch(EVERY_KIND)));
         var kinds = EVERY_KIND.stream().map(Command::getClass).collect(Collectors.toSet());
         var all = Stream.of(Command.class, KeyCommand.class)
@@ -100,42 +99,39 @@ class EntryCodecTest {
     /// Logs outlive builds: these bytes must be read for as long as their version is.
     @Test
     void theFormatStaysWhatItIs() {
-        var entry = new Entry(
-                Instant.ofEpochSecond(1, 5),
-                List.of(new Command.Set(Key.of("/a"), false, "1", Duration.ofSeconds(9), false), new Command.Expire()));
-        assertEquals("0102050203022f6100013101120000" + "08", HexFormat.of().formatHex(EntryCodec.encode(entry)));
-        var clock = new Entry(Instant.ofEpochSecond(1, 5), List.of(new Command.SetClock(Instant.ofEpochSecond(2, 6))));
-        assertEquals("02020501" + "0c0406", HexFormat.of().formatHex(EntryCodec.encode(clock)));
-        var takenOver = new Entry(
-                Instant.ofEpochSecond(1, 5),
-                List.of(
-                        new Command.AsOf(Instant.ofEpochSecond(2, 6), new Command.Expire()),
-                        new Command.Adopt(ClusterMembers.of(List.of(), List.of(7L)), Access.NONE)));
-        assertEquals(
-                "03020502" + "0d040608" + "0e000107000000", HexFormat.of().formatHex(EntryCodec.encode(takenOver)));
+        var set = new Command.Set(Key.of("/a"), false, "1", Duration.ofSeconds(9), false);
+        assertEquals("010203022f6100013101120000" + "08", hex(set, new Command.Expire()));
+        assertEquals("0201" + "0c0406", hex(new Command.SetClock(Instant.ofEpochSecond(2, 6))));
+        var asOf = new Command.AsOf(Instant.ofEpochSecond(2, 6), new Command.Expire());
+        var adopt = new Command.Adopt(ClusterMembers.of(List.of(), List.of(7L)), Access.NONE);
+        assertEquals("0302" + "0d040608" + "0e000107000000", hex(asOf, adopt));
+    }
+
+    private static String hex(Command... commands) {
+        return HexFormat.of().formatHex(EntryCodec.encodeBatch(List.of(commands)));
     }
 
     @Test
     void everyCutIsNoticed() {
-        byte[] bytes = EntryCodec.encode(new Entry(Instant.EPOCH, EVERY_KIND));
+        byte[] bytes = EntryCodec.encodeBatch(EVERY_KIND);
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
-            assertThrows(MalformedBytesException.class, () -> EntryCodec.decode(cut));
+            assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(cut));
         }
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
-        assertThrows(MalformedBytesException.class, () -> EntryCodec.decode(longer));
+        assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(longer));
     }
 
     @Test
     void anotherFormatIsNamed() {
-        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decode(new byte[] {9, 0, 0, 0}));
-        assertEquals("log entry has format 9, this build reads 3: use the build that wrote it", e.getMessage());
+        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}));
+        assertEquals("batch of commands has format 9, this build reads 3: use the build that wrote it", e.getMessage());
     }
 
     @Test
     void aSizeBeyondTheEndAllocatesNothing() {
-        byte[] bytes = {1, 0, 0, (byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07};
-        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decode(bytes));
+        byte[] bytes = {1, (byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07};
+        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(bytes));
         assertTrue(String.valueOf(e.getMessage()).contains("size beyond its end"), e::getMessage);
     }
 }

@@ -80,8 +80,7 @@ class HostileBytesTest {
         store.apply(new Entry(NOON, COMMANDS.subList(8, 12)));
         byte[] members = MembersJson.write(List.of(MEMBER));
         return Stream.of(
-                reader("entry", EntryCodec.encode(new Entry(NOON, COMMANDS)), HostileBytesTest::apply),
-                reader("batch", EntryCodec.encodeBatch(COMMANDS), EntryCodec::decodeBatch),
+                reader("batch", EntryCodec.encodeBatch(COMMANDS), HostileBytesTest::apply),
                 reader("snapshot", SnapshotCodec.encode(store.image()), HostileBytesTest::restore),
                 reader("event", text(EVENT), EventJson::read),
                 reader("failure", text(FAILURE), EventJson::read),
@@ -110,7 +109,7 @@ class HostileBytesTest {
     private static final String USER = "{\"user\":\"u\",\"password\":\"p\",\"roles\":[\"root\"," + ROLE + "]}";
 
     private static void apply(byte[] bytes) {
-        new Store(5).apply(EntryCodec.decode(bytes));
+        new Store(5).apply(new Entry(NOON, EntryCodec.decodeBatch(bytes)));
     }
 
     private static void restore(byte[] bytes) {
