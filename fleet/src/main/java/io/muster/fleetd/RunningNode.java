@@ -1,10 +1,10 @@
 package io.muster.fleetd;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
 import io.muster.fleetd.api.ApiServer;
-import io.muster.fleetd.machine.Deadline;
 import io.muster.fleetd.machine.FleetNode;
 import io.muster.fleetd.machine.Systemd;
 import io.muster.fleetd.store.KeyspaceClient;
@@ -16,13 +16,10 @@ import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,7 +134,7 @@ final class RunningNode {
 
     private static void awaitKeyspace(FleetNode node) {
         Deadline limit = Deadline.in(HANDOVER_MAX);
-        while (!node.isConnected() && !limit.isPast()) {
+        while (!node.isConnected() && !limit.hasPassed()) {
             LockSupport.parkNanos(LOOK.toNanos());
         }
     }
@@ -185,21 +182,11 @@ final class RunningNode {
         Optional<String> authorization = options.etcdCredentials()
                 .map(pair -> "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
         Optional<TlsFiles> tls = options.etcdTls();
+        // Without a context the client reads all of the machine's authorities, which only https needs.
         HttpClient http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(tls.isPresent() ? tls.get().context() : trustingNobody())
+                .sslContext(tls.isPresent() ? tls.get().context() : TlsFiles.trustingNobody())
                 .build();
         return new KeyspaceClient(options.etcdServers(), options.etcdRequestTimeout(), authorization, http);
-    }
-
-    // Without a context the client reads all the authorities of the machine, which takes memory and only https needs.
-    private static SSLContext trustingNobody() {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, new TrustManager[0], null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this runtime has no TLS", e);
-        }
     }
 }

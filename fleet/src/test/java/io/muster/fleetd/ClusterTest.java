@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
@@ -11,7 +12,6 @@ import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
-import io.muster.fleetd.machine.Deadline;
 import io.muster.fleetd.machine.FleetNode;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Event;
@@ -205,7 +205,7 @@ class ClusterTest {
         var api = members.values().stream().map(member -> member.node).toList();
         Deadline lost = Deadline.in(TTL);
         Eventually.await("all notice", () -> api.stream().noneMatch(FleetNode::isConnected));
-        Eventually.await("no machine's key is alive", lost::isPast);
+        Eventually.await("no machine's key is alive", lost::hasPassed);
         etcd.restart();
         Eventually.await("all are back", () -> api.stream().allMatch(FleetNode::isConnected));
         // a new unit shows that engine and agents are at work again

@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.AgentPlanner;
 import io.muster.fleet.plan.AgentTask;
 import io.muster.fleet.plan.LocalUnit;
@@ -215,7 +216,7 @@ final class Agent {
             }
         }
         Set<String> up = systemd.up(units).keySet();
-        while (!up.isEmpty() && !end.isPast() && !Thread.currentThread().isInterrupted()) {
+        while (!up.isEmpty() && !end.hasPassed() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(LOOK.toNanos());
             up = systemd.up(up).keySet();
         }

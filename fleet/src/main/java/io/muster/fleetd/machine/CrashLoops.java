@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ final class CrashLoops {
                     activity.equals(Systemd.Activity.QUEUED) ? entry.getValue().restarts : systemd.restarts(unit);
             if (restarts != entry.getValue().restarts || !activity.active().equals("active")) {
                 watched.put(unit, new Observation(restarts, Deadline.in(STABLE)));
-            } else if (entry.getValue().stable.isPast()) {
+            } else if (entry.getValue().stable.hasPassed()) {
                 watched.remove(unit);
             }
             if (restarts > 0) {

@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,7 +41,7 @@ final class Departure {
         }
         steps.finish();
         Deadline stalled = Deadline.in(STALL);
-        while (!remaining.isEmpty() && !stalled.isPast()) {
+        while (!remaining.isEmpty() && !stalled.hasPassed()) {
             LockSupport.parkNanos(POLL.toNanos());
             Map<String, Systemd.Activity> up = systemd.up(remaining);
             if (up.values().stream().anyMatch(Systemd.Activity::isStopping)) {

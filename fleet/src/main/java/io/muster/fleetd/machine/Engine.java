@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Cluster;
 import io.muster.fleet.plan.EnginePlan;
 import io.muster.fleet.plan.EnginePlanner;
@@ -74,7 +75,7 @@ final class Engine {
             if (leads) {
                 place();
                 sweep();
-                return roundEnd.isPast() ? Duration.ZERO : interval;
+                return roundEnd.hasPassed() ? Duration.ZERO : interval;
             }
             leadership.awaitEnd();
             // not all at once
@@ -93,7 +94,7 @@ final class Engine {
     }
 
     private void sweep() {
-        if (nextSweep.isPast()) {
+        if (nextSweep.hasPassed()) {
             nextSweep = Deadline.in(SWEEP);
             files.sweep();
         }
@@ -113,7 +114,7 @@ final class Engine {
         counts.rounds.incrementAndGet();
         List<Machine> present = machines.list();
         List<ScheduledUnit> units = known.all();
-        Set<String> spared = settled.isPast() ? Set.of() : unitsOfMissing(present, units);
+        Set<String> spared = settled.hasPassed() ? Set.of() : unitsOfMissing(present, units);
         EnginePlan plan = EnginePlanner.plan(new Cluster(present, units));
         waiting.update(plan.waiting());
         List<EngineTask> tasks = plan.tasks().stream()
@@ -153,7 +154,7 @@ final class Engine {
     }
 
     private void perform(EngineTask task) {
-        if (task instanceof EngineTask.Place && roundEnd.isPast()) {
+        if (task instanceof EngineTask.Place && roundEnd.hasPassed()) {
             // the next round goes on; one that outlasts the lease lets another engine do the same
             return;
         }

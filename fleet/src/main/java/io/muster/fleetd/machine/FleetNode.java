@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
@@ -194,7 +195,7 @@ public final class FleetNode {
         if (fence && presence.isFading()) {
             return REPORT;
         }
-        if (changed.getAndSet(false) || nextReconcile.isPast() || known.hasNewGlobal()) {
+        if (changed.getAndSet(false) || nextReconcile.hasPassed() || known.hasNewGlobal()) {
             nextReconcile = Deadline.in(RETRY);
             nextReconcile = Deadline.in(
                     switch (agent.reconcile()) {

@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
@@ -68,7 +69,7 @@ final class Loop implements AutoCloseable {
         Deadline latest = Deadline.in(SWARM_MAX);
         do {
             wakeups.drainPermits();
-        } while (!latest.isPast() && wakeups.tryAcquire(QUIET.toNanos(), TimeUnit.NANOSECONDS));
+        } while (!latest.hasPassed() && wakeups.tryAcquire(QUIET.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     private Duration runOnce() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
@@ -116,7 +117,7 @@ final class Presence {
 
     /// Whether reports of other machines may be missing only because they expired during an outage.
     boolean isRecovering() {
-        return isFading() || !recovered.isPast();
+        return isFading() || !recovered.hasPassed();
     }
 
     /// Closes the machine to new units until it has left.

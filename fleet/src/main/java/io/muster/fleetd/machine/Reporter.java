@@ -1,5 +1,6 @@
 package io.muster.fleetd.machine;
 
+import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.UnitSummary;
@@ -120,8 +121,8 @@ final class Reporter {
         String unit = status.name();
         Report last = reports.getOrDefault(unit, unknown(status, false));
         boolean changed = !last.status().equals(status);
-        boolean due = last.due().isPast();
-        boolean allDue = last.allDue().isPast();
+        boolean due = last.due().hasPassed();
+        boolean allDue = last.allDue().hasPassed();
         if (due || changed) {
             registry.report(status, ttl);
         }

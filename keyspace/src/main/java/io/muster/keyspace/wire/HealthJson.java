@@ -1,8 +1,5 @@
 package io.muster.keyspace.wire;
 
-import java.util.ArrayList;
-import java.util.List;
-
 /// The body of `/health`.
 public final class HealthJson {
     private HealthJson() {}
@@ -11,17 +8,8 @@ public final class HealthJson {
     ///
     /// @throws MalformedBytesException when the body does not report it
     public static boolean read(byte[] body) {
-        List<String> found = new ArrayList<>();
-        Json.readObject("health", body, (json, name) -> {
-            if (name.equals("health")) {
-                found.add(Json.string(json));
-            } else {
-                json.skipChildren();
-            }
-        });
-        if (found.isEmpty()) {
-            throw new MalformedBytesException("health is missing");
-        }
-        return found.getFirst().equals("true");
+        return Json.stringMember("health", body, "health")
+                .orElseThrow(() -> new MalformedBytesException("health is missing"))
+                .equals("true");
     }
 }

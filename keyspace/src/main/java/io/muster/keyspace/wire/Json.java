@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// A reader of JSON that passes each member of an object to a callback.
 public final class Json {
@@ -33,6 +34,21 @@ public final class Json {
         } catch (IOException e) {
             throw new MalformedBytesException(what + " is not the JSON expected: " + firstLine(e), e);
         }
+    }
+
+    /// The first member of an object with this name, as a string.
+    ///
+    /// @throws MalformedBytesException when the bytes are not an object
+    static Optional<String> stringMember(String what, byte[] bytes, String wanted) {
+        List<String> found = new ArrayList<>();
+        readObject(what, bytes, (json, name) -> {
+            if (name.equals(wanted)) {
+                found.add(string(json));
+            } else {
+                json.skipChildren();
+            }
+        });
+        return found.stream().findFirst();
     }
 
     /// Reads an object, or nothing for `null`. Like Go's decoder, this ignores everything after it.

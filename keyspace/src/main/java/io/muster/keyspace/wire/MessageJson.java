@@ -1,7 +1,5 @@
 package io.muster.keyspace.wire;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// The body of an error outside `/v2/keys`: `{"message":"..."}`, without a newline.
@@ -14,18 +12,10 @@ public final class MessageJson {
 
     /// The message; empty when the body has none, for example because the server is not an etcd.
     public static Optional<String> read(byte[] body) {
-        List<String> found = new ArrayList<>();
         try {
-            Json.readObject("refusal", body, (json, name) -> {
-                if (name.equals("message")) {
-                    found.add(Json.string(json));
-                } else {
-                    json.skipChildren();
-                }
-            });
+            return Json.stringMember("refusal", body, "message");
         } catch (MalformedBytesException e) {
             return Optional.empty();
         }
-        return found.stream().findFirst();
     }
 }

@@ -1,7 +1,5 @@
 package io.muster.keyspace.wire;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// The body of `/v2/stats/self`.
@@ -12,14 +10,6 @@ public final class SelfStatsJson {
     ///
     /// @throws MalformedBytesException when the body is not a JSON object
     public static Optional<String> memberId(byte[] body) {
-        List<String> found = new ArrayList<>();
-        Json.readObject("statistics", body, (json, name) -> {
-            if (name.equals("id")) {
-                found.add(Json.string(json));
-            } else {
-                json.skipChildren();
-            }
-        });
-        return found.stream().findFirst();
+        return Json.stringMember("statistics", body, "id");
     }
 }

@@ -64,6 +64,15 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         }
     }
 
+    /// A context that trusts no certificate. It saves reading the machine's authorities.
+    public static SSLContext trustingNobody() {
+        try {
+            return new TlsFiles(null, null, List.of()).context(new TrustManager[0]);
+        } catch (UnusableTls e) {
+            throw new IllegalStateException("this runtime has no TLS", e);
+        }
+    }
+
     /// The state of the files. It changes whenever a file is replaced.
     String stamp() {
         StringBuilder stamp = new StringBuilder();
