@@ -116,11 +116,6 @@ public final class Store {
         hub.endAll(reason);
     }
 
-    /// The number of waiting watches.
-    public int watches() {
-        return hub.count();
-    }
-
     /// The number of operations so far.
     public Counts counts() {
         return tally.counts(hub.count());

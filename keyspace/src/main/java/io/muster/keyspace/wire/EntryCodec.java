@@ -35,14 +35,8 @@ public final class EntryCodec {
 
     /// Reads the bytes of [#encodeBatch].
     ///
-    /// @throws MalformedBytesException when the bytes are not a batch
-    public static List<Command> decodeBatch(byte[] bytes) {
-        return decodeBatch(bytes, 0);
-    }
-
-    /// Reads a batch in a part of the bytes.
-    ///
     /// @param start the start of the batch
+    /// @throws MalformedBytesException when the bytes are not a batch
     public static List<Command> decodeBatch(byte[] bytes, int start) {
         var in = new ByteReader("batch of commands", bytes, start);
         in.version(VERSION, TAKEN_OVER);

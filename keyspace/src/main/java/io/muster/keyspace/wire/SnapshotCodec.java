@@ -46,15 +46,6 @@ public final class SnapshotCodec {
         return summed.sum();
     }
 
-    /// The bytes of a small store.
-    public static byte[] encode(StoreImage image) {
-        var out = new ByteWriter(4096);
-        writeUntilHistory(out, image);
-        writeHistory(out, image);
-        writeAfterHistory(out, image);
-        return out.toByteArray();
-    }
-
     /// Reads the bytes of [#encode(StoreImage, ByteSink)], or a format of earlier builds.
     ///
     /// @param length the number of bytes in the source
@@ -63,7 +54,7 @@ public final class SnapshotCodec {
         return read(new ByteReader("snapshot", from, length));
     }
 
-    /// Reads the bytes of [#encode(StoreImage)].
+    /// Reads a snapshot that is in memory.
     ///
     /// @throws MalformedBytesException when the bytes are not a snapshot
     public static StoreImage decode(byte[] bytes) {

@@ -11,6 +11,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.wire.SnapshotCodec;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,8 +78,8 @@ class LargeEventsTest {
         StoreImage earlier =
                 new StoreImage(image.index(), image.logTime(), image.root(), image.members(), all, image.access());
         Store restored = new Store(Store.DEFAULT_HISTORY_SIZE);
-        restored.restore(SnapshotCodec.decode(SnapshotCodec.encode(earlier)));
-        assertArrayEquals(SnapshotCodec.encode(image), SnapshotCodec.encode(restored.image()));
+        restored.restore(SnapshotCodec.decode(StoreImages.encode(earlier)));
+        assertArrayEquals(StoreImages.encode(image), StoreImages.encode(restored.image()));
         assertEquals(7, restored.image().history().size());
     }
 

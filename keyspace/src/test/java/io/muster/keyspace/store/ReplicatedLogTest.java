@@ -3,6 +3,7 @@ package io.muster.keyspace.store;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.wire.EntryCodec;
 import io.muster.keyspace.wire.SnapshotCodec;
 import java.time.Instant;
@@ -39,16 +40,16 @@ class ReplicatedLogTest {
             for (Member member : members) {
                 switch (random.nextInt(20)) {
                     case 0 -> member.restart();
-                    case 1 -> member.install(SnapshotCodec.encode(leader.image()), log.size());
+                    case 1 -> member.install(StoreImages.encode(leader.image()), log.size());
                     case 2, 3, 4 -> member.catchUp(log, random.nextInt(log.size() + 1));
                     default -> {}
                 }
             }
         }
-        byte[] expected = SnapshotCodec.encode(leader.image());
+        byte[] expected = StoreImages.encode(leader.image());
         for (Member member : members) {
             member.catchUp(log, log.size());
-            assertArrayEquals(expected, SnapshotCodec.encode(member.store.image()));
+            assertArrayEquals(expected, StoreImages.encode(member.store.image()));
             assertEquals(leader.nextExpiry(), member.store.nextExpiry());
         }
     }
@@ -56,7 +57,7 @@ class ReplicatedLogTest {
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Logged(Instant time, byte[] batch) {
         Entry decode() {
-            return new Entry(time, EntryCodec.decodeBatch(batch));
+            return new Entry(time, EntryCodec.decodeBatch(batch, 0));
         }
     }
 
@@ -72,7 +73,7 @@ class ReplicatedLogTest {
         }
 
         void restart() {
-            byte[] snapshot = SnapshotCodec.encode(store.image());
+            byte[] snapshot = StoreImages.encode(store.image());
             store = new Store(HISTORY_SIZE);
             store.restore(SnapshotCodec.decode(snapshot));
         }

@@ -17,6 +17,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.fixture.Story;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
@@ -227,7 +228,7 @@ final class ScenarioStage implements Story.Stage {
     }
 
     private void snapshot() {
-        snapshot = SnapshotCodec.encode(store.image());
+        snapshot = StoreImages.encode(store.image());
         transcript.append("snapshot at %d\n".formatted(store.index()));
     }
 

@@ -11,6 +11,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Read;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.wire.SnapshotCodec;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
@@ -37,10 +38,10 @@ class TreeTest {
     void anImageDoesNotChangeWithTheStore() {
         set(Key.of("/d/a"));
         StoreImage image = store.image();
-        byte[] before = SnapshotCodec.encode(image);
+        byte[] before = StoreImages.encode(image);
         set(Key.of("/d/b"));
         store.apply(new Entry(NOON, List.of(new Command.Delete(Key.of("/d/a"), false, false))));
-        assertArrayEquals(before, SnapshotCodec.encode(image));
+        assertArrayEquals(before, StoreImages.encode(image));
     }
 
     @Test
@@ -74,9 +75,9 @@ class TreeTest {
     void aKeyOfManySegmentsDoesNotOverflowTheApplyingThread() {
         Key deep = Key.of("/d".repeat(50_000));
         set(deep);
-        byte[] snapshot = SnapshotCodec.encode(store.image());
+        byte[] snapshot = StoreImages.encode(store.image());
         store.restore(SnapshotCodec.decode(snapshot));
-        assertArrayEquals(snapshot, SnapshotCodec.encode(store.image()));
+        assertArrayEquals(snapshot, StoreImages.encode(store.image()));
         assertInstanceOf(
                 Event.class,
                 store.apply(new Entry(NOON, List.of(new Command.Delete(Key.of("/d"), true, true))))

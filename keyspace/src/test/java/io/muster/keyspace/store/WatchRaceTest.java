@@ -31,7 +31,7 @@ class WatchRaceTest {
             polling.get();
             reading.get();
         }
-        assertEquals(0, store.watches());
+        assertEquals(0, store.counts().watches());
     }
 
     private static Void writeAll(Store store) {

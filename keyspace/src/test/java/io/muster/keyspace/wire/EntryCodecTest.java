@@ -50,8 +50,8 @@ class EntryCodecTest {
     @Test
     void everyKindOfCommandComesBack() {
         List<Command> early = List.of(new Command.SetClock(Instant.parse("1969-12-31T23:59:59.999999999Z")));
-        assertEquals(early, EntryCodec.decodeBatch(EntryCodec.encodeBatch(early)));
-        assertEquals(EVERY_KIND, EntryCodec.decodeBatch(EntryCodec.encodeBatch(EVERY_KIND)));
+        assertEquals(early, EntryCodec.decodeBatch(EntryCodec.encodeBatch(early), 0));
+        assertEquals(EVERY_KIND, EntryCodec.decodeBatch(EntryCodec.encodeBatch(EVERY_KIND), 0));
         var kinds = EVERY_KIND.stream().map(Command::getClass).collect(Collectors.toSet());
         var all = Stream.of(Command.class, KeyCommand.class)
                 .flatMap(type -> Stream.of(type.getPermittedSubclasses()))
@@ -75,7 +75,7 @@ class EntryCodecTest {
                 new AccessChange.Disable());
         List<Command> batch =
                 changes.stream().<Command>map(Command.ChangeAccess::new).toList();
-        assertEquals(batch, EntryCodec.decodeBatch(EntryCodec.encodeBatch(batch)));
+        assertEquals(batch, EntryCodec.decodeBatch(EntryCodec.encodeBatch(batch), 0));
         var kinds = changes.stream().map(AccessChange::getClass).collect(Collectors.toSet());
         assertEquals(Set.of(AccessChange.class.getPermittedSubclasses()), kinds);
     }
@@ -91,7 +91,7 @@ class EntryCodecTest {
         List<Command> batch = changes.stream()
                 .<Command>map(change -> new Command.ChangeMembers(change, List.of(member), false))
                 .toList();
-        assertEquals(batch, EntryCodec.decodeBatch(EntryCodec.encodeBatch(batch)));
+        assertEquals(batch, EntryCodec.decodeBatch(EntryCodec.encodeBatch(batch), 0));
         var kinds = changes.stream().map(MemberChange::getClass).collect(Collectors.toSet());
         assertEquals(Set.of(MemberChange.class.getPermittedSubclasses()), kinds);
     }
@@ -116,22 +116,22 @@ class EntryCodecTest {
         byte[] bytes = EntryCodec.encodeBatch(EVERY_KIND);
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
-            assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(cut));
+            assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(cut, 0));
         }
         byte[] longer = Arrays.copyOf(bytes, bytes.length + 1);
-        assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(longer));
+        assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(longer, 0));
     }
 
     @Test
     void anotherFormatIsNamed() {
-        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}));
+        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}, 0));
         assertEquals("batch of commands has format 9, this build reads 3: use the build that wrote it", e.getMessage());
     }
 
     @Test
     void aSizeBeyondTheEndAllocatesNothing() {
         byte[] bytes = {1, (byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07};
-        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(bytes));
+        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(bytes, 0));
         assertTrue(String.valueOf(e.getMessage()).contains("size beyond its end"), e::getMessage);
     }
 }

@@ -11,6 +11,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.fixture.Mutator;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Entry;
@@ -81,7 +82,7 @@ class HostileBytesTest {
         byte[] members = MembersJson.write(List.of(MEMBER));
         return Stream.of(
                 reader("batch", EntryCodec.encodeBatch(COMMANDS), HostileBytesTest::apply),
-                reader("snapshot", SnapshotCodec.encode(store.image()), HostileBytesTest::restore),
+                reader("snapshot", StoreImages.encode(store.image()), HostileBytesTest::restore),
                 reader("event", text(EVENT), EventJson::read),
                 reader("failure", text(FAILURE), EventJson::read),
                 reader("members", members, MembersJson::read),
@@ -109,13 +110,13 @@ class HostileBytesTest {
     private static final String USER = "{\"user\":\"u\",\"password\":\"p\",\"roles\":[\"root\"," + ROLE + "]}";
 
     private static void apply(byte[] bytes) {
-        new Store(5).apply(new Entry(NOON, EntryCodec.decodeBatch(bytes)));
+        new Store(5).apply(new Entry(NOON, EntryCodec.decodeBatch(bytes, 0)));
     }
 
     private static void restore(byte[] bytes) {
         Store store = new Store(5);
         store.restore(SnapshotCodec.decode(bytes));
-        SnapshotCodec.encode(store.image());
+        StoreImages.encode(store.image());
         store.apply(new Entry(NOON.plus(MINUTE), List.of(new Command.Expire())));
     }
 

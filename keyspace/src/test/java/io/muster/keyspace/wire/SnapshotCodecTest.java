@@ -9,11 +9,11 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -25,24 +25,24 @@ class SnapshotCodecTest {
 
     @Test
     void anEmptyStoreComesBack() {
-        byte[] bytes = SnapshotCodec.encode(new Store(5).image());
+        byte[] bytes = StoreImages.encode(new Store(5).image());
         assertEquals(new Store(5).image(), SnapshotCodec.decode(bytes));
     }
 
     @Test
     void aStoreComesBackWithItsHistory() {
         var image = filled().image();
-        byte[] bytes = SnapshotCodec.encode(image);
+        byte[] bytes = StoreImages.encode(image);
         var decoded = SnapshotCodec.decode(bytes);
         assertEquals(image, decoded);
-        assertArrayEquals(bytes, SnapshotCodec.encode(decoded));
+        assertArrayEquals(bytes, StoreImages.encode(decoded));
     }
 
     /// A member may be started with room for fewer events than its snapshot holds.
     @Test
     void aSmallerHistoryKeepsTheNewest() {
         var smaller = new Store(2);
-        smaller.restore(SnapshotCodec.decode(SnapshotCodec.encode(filled().image())));
+        smaller.restore(SnapshotCodec.decode(StoreImages.encode(filled().image())));
         assertEquals(
                 List.of(9L, 10L),
                 smaller.image().history().stream().map(slot -> slot.index()).toList());
@@ -50,7 +50,7 @@ class SnapshotCodecTest {
 
     @Test
     void everyCutIsNoticed() {
-        byte[] bytes = SnapshotCodec.encode(filled().image());
+        byte[] bytes = StoreImages.encode(filled().image());
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
             assertThrows(MalformedBytesException.class, () -> SnapshotCodec.decode(cut));
@@ -60,7 +60,7 @@ class SnapshotCodecTest {
     /// Members written by a build that knew nothing of access control go on, without users.
     @Test
     void theFormatBeforeAccessControlIsRead() {
-        byte[] now = SnapshotCodec.encode(new Store(5).image());
+        byte[] now = StoreImages.encode(new Store(5).image());
         byte[] before = Arrays.copyOf(now, now.length - 4);
         before[0] = 1;
         assertEquals(new Store(5).image(), SnapshotCodec.decode(before));
@@ -69,7 +69,7 @@ class SnapshotCodecTest {
     /// Members written by a build that could not change the members go on, and nobody was removed.
     @Test
     void theFormatBeforeMembersChangedIsRead() {
-        byte[] now = SnapshotCodec.encode(new Store(5).image());
+        byte[] now = StoreImages.encode(new Store(5).image());
         byte[] before = Arrays.copyOf(now, now.length - 1);
         before[0] = 2;
         assertEquals(new Store(5).image(), SnapshotCodec.decode(before));
@@ -89,10 +89,8 @@ class SnapshotCodecTest {
             store.apply(new Entry(NOON, List.of(large)));
         }
         var image = store.image();
-        byte[] bytes = SnapshotCodec.encode(image);
-        var pieces = new ByteArrayOutputStream();
-        SnapshotCodec.encode(image, pieces::write);
-        assertArrayEquals(bytes, pieces.toByteArray());
+        byte[] bytes = StoreImages.encode(image);
+        assertEquals(image, SnapshotCodec.decode(bytes));
         assertEquals(image, SnapshotCodec.decode(inPieces(bytes, 7), bytes.length));
         assertEquals(image, SnapshotCodec.decode(inPieces(bytes, 1 << 20), bytes.length));
         for (int length : new int[] {0, 5, 70_000, bytes.length - 1}) {

@@ -13,11 +13,11 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
-import io.muster.keyspace.wire.SnapshotCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -140,7 +140,7 @@ final class Clients {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        if (!Arrays.equals(SnapshotCodec.encode(image), bytes.toByteArray())) {
+        if (!Arrays.equals(StoreImages.encode(image), bytes.toByteArray())) {
             throw new Violation("the state of member " + member.id() + " after entry " + applied
                     + " is not the one that follows from the log");
         }

@@ -14,8 +14,8 @@ import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.store.Store;
-import io.muster.keyspace.wire.SnapshotCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,7 +86,7 @@ class ContradictedChangeTest {
     }
 
     private static InstallSnapshotRequest snapshot() throws IOException {
-        byte[] state = SnapshotCodec.encode(new Store(1000).image());
+        byte[] state = StoreImages.encode(new Store(1000).image());
         var group = MODELS.createRaftGroupMembersViewBuilder()
                 .setLogIndex(2)
                 .setMembers(ALL)

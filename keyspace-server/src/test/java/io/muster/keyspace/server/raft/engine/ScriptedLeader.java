@@ -15,9 +15,9 @@ import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.RaftMessage;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
-import io.muster.keyspace.wire.SnapshotCodec;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ record ScriptedLeader(RaftEndpoint endpoint, int term) {
         static State of(long index, String value, int count) throws IOException {
             Store store = new Store(1000);
             store.apply(new Entry(Instant.EPOCH, List.of(new Command.Set(Key.of("/a"), false, value, null, false))));
-            byte[] bytes = SnapshotCodec.encode(store.image());
+            byte[] bytes = StoreImages.encode(store.image());
             List<SnapshotPart> parts = new ArrayList<>();
             for (int number = 0; number < count; number++) {
                 int from = bytes.length * number / count;
