@@ -111,12 +111,7 @@ public final class DiscoveryServer implements AutoCloseable {
 
     /// Runs a server until SIGTERM or SIGINT.
     public static void main(String[] args) {
-        Runnable withdraw = StopSignal.interruptsThisThread();
-        int exitCode = run(List.of(args));
-        if (!Thread.currentThread().isInterrupted()) {
-            withdraw.run();
-            System.exit(exitCode);
-        }
+        StopSignal.runAndExit(() -> run(List.of(args)));
     }
 
     /// Starts a server.

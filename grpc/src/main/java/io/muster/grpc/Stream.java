@@ -18,8 +18,5 @@ public interface Stream<Q> {
     interface Answers<A> {
         /// Sends a message. A client that hardly reads loses its call.
         void send(A message);
-
-        /// Ends the call.
-        void refuse(Refusal refusal);
     }
 }

@@ -66,8 +66,7 @@ final class StreamCall<Q, A extends MessageLite> extends ServerCall.Listener<Q> 
         call.sendMessage(message);
     }
 
-    @Override
-    public synchronized void refuse(Refusal refusal) {
+    private synchronized void refuse(Refusal refusal) {
         if (!ended) {
             ended = true;
             Calls.refuse(call, refusal);

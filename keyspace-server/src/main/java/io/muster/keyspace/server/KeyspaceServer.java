@@ -67,12 +67,7 @@ public final class KeyspaceServer implements RunningServer {
     public static void main(String[] args) {
         ProcessName.take();
         LeveledLogs.install();
-        Runnable withdraw = StopSignal.interruptsThisThread();
-        int exitCode = run(List.of(args));
-        if (!Thread.currentThread().isInterrupted()) {
-            withdraw.run();
-            System.exit(exitCode);
-        }
+        StopSignal.runAndExit(() -> run(List.of(args)));
     }
 
     /// Starts a member whose identity is known.

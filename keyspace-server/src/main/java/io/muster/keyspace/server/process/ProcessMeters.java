@@ -50,7 +50,8 @@ public final class ProcessMeters implements MeterBinder {
         return memory("VmRSS:");
     }
 
-    private static void gauge(String name, String help, DoubleSupplier value, MeterRegistry meters) {
+    /// Registers a gauge that keeps its source from being collected.
+    public static void gauge(String name, String help, DoubleSupplier value, MeterRegistry meters) {
         Gauge.builder(name, value::getAsDouble)
                 .description(help)
                 .strongReference(true)

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.process;
 
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import org.slf4j.LoggerFactory;
 
 /// The orderly stop after SIGTERM and SIGINT. The serving thread is interrupted and gets time to close its
@@ -10,6 +11,16 @@ public final class StopSignal {
     private static final Duration CLOSING_MAX = Duration.ofSeconds(9);
 
     private StopSignal() {}
+
+    /// Runs the body of a `main` method, and exits with its result unless a signal has ended it.
+    public static void runAndExit(IntSupplier server) {
+        Runnable withdraw = interruptsThisThread();
+        int exitCode = server.getAsInt();
+        if (!Thread.currentThread().isInterrupted()) {
+            withdraw.run();
+            System.exit(exitCode);
+        }
+    }
 
     /// Registers the calling thread as the one to interrupt. It must then end soon, and not by `System.exit`.
     ///

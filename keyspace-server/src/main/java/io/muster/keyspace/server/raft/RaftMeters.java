@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.process.ProductVersion;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.RaftEngine;
@@ -67,10 +68,7 @@ final class RaftMeters implements MeterBinder {
     }
 
     private static void gauge(String name, String help, DoubleSupplier value, MeterRegistry meters) {
-        Gauge.builder("etcd_server_" + name, value::getAsDouble)
-                .description(help)
-                .strongReference(true)
-                .register(meters);
+        ProcessMeters.gauge("etcd_server_" + name, help, value, meters);
     }
 
     // The registry holds the object weakly, but the function strongly.
