@@ -4,8 +4,6 @@ package io.muster.etcdctl;
 ///
 /// @param enabled whether to print colours
 record Palette(boolean enabled) {
-    static final Palette PLAIN = new Palette(false);
-
     /// The launcher checks standard output, since a check from Java would load a console.
     static Palette ofProcess() {
         return new Palette(Boolean.getBoolean("muster.terminal"));

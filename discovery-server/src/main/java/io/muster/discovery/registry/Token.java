@@ -1,9 +1,8 @@
 package io.muster.discovery.registry;
 
 import io.muster.keyspace.Key;
+import io.muster.keyspace.server.tls.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -63,13 +62,8 @@ public record Token(String name) {
 
     /// The name by which a secret token can be read. It does not reveal the secret name.
     Token readOnlyName() {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            byte[] hash = digest.digest(("muster: read " + name).getBytes(StandardCharsets.UTF_8));
-            return new Token(HexFormat.of().formatHex(Arrays.copyOf(hash, BYTES)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] hash = Digests.sha256().digest(("muster: read " + name).getBytes(StandardCharsets.UTF_8));
+        return new Token(HexFormat.of().formatHex(Arrays.copyOf(hash, BYTES)));
     }
 
     /// The directory in which members register.

@@ -1,8 +1,7 @@
 package io.muster.fleet.unit;
 
+import io.muster.keyspace.server.tls.Digests;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -48,11 +47,7 @@ public record UnitFile(List<UnitOption> options) {
 
     /// The SHA-1 of the canonical text, which names it in the keyspace.
     public byte[] digest() {
-        try {
-            return MessageDigest.getInstance("SHA-1").digest(text().getBytes(StandardCharsets.UTF_8));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-1", e);
-        }
+        return Digests.sha1().digest(text().getBytes(StandardCharsets.UTF_8));
     }
 
     /// The digest in 40 hexadecimal digits.

@@ -5,12 +5,12 @@ import at.favre.lib.crypto.bcrypt.BCrypt.Version;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategy;
 import io.muster.keyspace.access.User;
+import io.muster.keyspace.server.tls.Digests;
 import io.muster.keyspace.server.web.FairExecutor;
 import io.muster.keyspace.wire.Utf8;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.HexFormat;
@@ -152,13 +152,9 @@ final class Passwords implements AutoCloseable {
     }
 
     private String digest(byte[] password) {
-        try {
-            MessageDigest sha = MessageDigest.getInstance("SHA-256");
-            sha.update(pepper);
-            sha.update(password, 0, Math.min(password.length, LENGTH_MAX));
-            return HexFormat.of().formatHex(sha.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        MessageDigest sha = Digests.sha256();
+        sha.update(pepper);
+        sha.update(password, 0, Math.min(password.length, LENGTH_MAX));
+        return HexFormat.of().formatHex(sha.digest());
     }
 }

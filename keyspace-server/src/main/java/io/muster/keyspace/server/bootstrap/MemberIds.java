@@ -1,9 +1,8 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.keyspace.server.tls.Digests;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.List;
 
@@ -28,11 +27,6 @@ public final class MemberIds {
     }
 
     private static long firstEightBytes(byte[] text) {
-        try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(text))
-                    .getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform must have SHA-1", e);
-        }
+        return ByteBuffer.wrap(Digests.sha1().digest(text)).getLong();
     }
 }

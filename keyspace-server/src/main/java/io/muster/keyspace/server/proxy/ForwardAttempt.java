@@ -64,7 +64,7 @@ final class ForwardAttempt implements Response.AsyncContentListener {
                 .onRequestSuccess(_ -> expectNothing())
                 .onRequestFailure((_, _) -> expectNothing())
                 .onResponseHeaders(head -> {
-                    wanted = forwarding.onHead(this, head);
+                    wanted = forwarding.onHead(head);
                 })
                 .onResponseContentAsync(this)
                 .send(this::onComplete);

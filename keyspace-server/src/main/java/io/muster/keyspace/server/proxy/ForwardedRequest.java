@@ -92,7 +92,7 @@ final class ForwardedRequest {
     /// Handles the head of a member's response.
     ///
     /// @return whether the content is needed
-    boolean onHead(ForwardAttempt attempt, org.eclipse.jetty.client.Response head) {
+    boolean onHead(org.eclipse.jetty.client.Response head) {
         if (ForwardAttempt.isLoop(head)) {
             return false;
         }
