@@ -40,7 +40,8 @@ final class ScenarioStage implements Story.Stage, AutoCloseable {
     private Token secret = token;
 
     ScenarioStage(boolean permissive) {
-        registry = new Registry(keyspace, new Registry.Settings(LIFETIMES, permissive, false, clock, Capacity.DEFAULT), new Random(1));
+        var settings = new Registry.Settings(LIFETIMES, permissive, false, clock, Capacity.DEFAULT);
+        registry = new Registry(keyspace, settings, new Random(1));
     }
 
     @Override
