@@ -15,7 +15,7 @@ public record AzureMetadata(String url, HttpFetch http) implements Datasource {
     private static final String VERSION = "?api-version=2021-02-01";
 
     public AzureMetadata {
-        url = Urls.withSlash(url);
+        url = MetadataService.withSlash(url);
         http = http.with("Metadata", "true");
     }
 

@@ -6,7 +6,6 @@ import io.muster.cloudconfig.document.Addresses;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,12 +36,7 @@ public record ConfigDrive(Path folder) implements Datasource {
             return new Metadata(null, List.of(), Addresses.NONE, networkData());
         }
         JsonNode data = Json.object(text, file.toString());
-        List<String> keys = new ArrayList<>();
-        data.path("public_keys").forEach(key -> {
-            if (key.isTextual()) {
-                keys.add(key.textValue());
-            }
-        });
+        List<String> keys = Json.strings(data.path("public_keys"));
         return new Metadata(Json.string(data, "hostname"), keys, Addresses.NONE, network(data));
     }
 

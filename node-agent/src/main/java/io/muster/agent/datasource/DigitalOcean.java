@@ -11,7 +11,7 @@ public final class DigitalOcean extends MetadataService {
     public static final String ADDRESS = "http://169.254.169.254/";
 
     public DigitalOcean(String url, HttpFetch http) {
-        super("DigitalOcean", Urls.withSlash(url) + "metadata/v1", "/user-data", http);
+        super("DigitalOcean", withSlash(url) + "metadata/v1", "/user-data", http);
     }
 
     @Override

@@ -26,7 +26,7 @@ public final class Ec2 implements Datasource {
     private @Nullable HttpFetch session;
 
     public Ec2(String url, HttpFetch http) {
-        this.root = Urls.withSlash(url);
+        this.root = MetadataService.withSlash(url);
         this.plain = http;
     }
 

@@ -12,7 +12,7 @@ public final class Gce extends MetadataService {
     public Gce(String url, HttpFetch http) {
         super(
                 "GCE",
-                Urls.withSlash(url) + "computeMetadata/v1/",
+                withSlash(url) + "computeMetadata/v1/",
                 "instance/attributes/user-data",
                 http.with("Metadata-Flavor", "Google"));
     }

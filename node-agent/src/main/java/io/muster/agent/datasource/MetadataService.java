@@ -31,4 +31,9 @@ abstract class MetadataService implements Datasource {
     public final byte[] userData() throws FetchFailed, InterruptedException {
         return http.get(root + userData).orElse(new byte[0]);
     }
+
+    /// The URL with a slash at its end.
+    static String withSlash(String url) {
+        return url.endsWith("/") ? url : url + "/";
+    }
 }

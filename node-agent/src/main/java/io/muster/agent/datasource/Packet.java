@@ -10,7 +10,7 @@ public final class Packet extends MetadataService {
     public static final String ADDRESS = "https://metadata.packet.net/";
 
     public Packet(String url, HttpFetch http) {
-        super("Packet", Urls.withSlash(url), "userdata", http);
+        super("Packet", withSlash(url), "userdata", http);
     }
 
     @Override
