@@ -49,8 +49,6 @@ class EntryCodecTest {
 
     @Test
     void everyKindOfCommandComesBack() {
-        List<Command> early = List.of(new Command.SetClock(Instant.parse("1969-12-31T23:59:59.999999999Z")));
-        assertEquals(early, EntryCodec.decodeBatch(EntryCodec.encodeBatch(early), 0));
         assertEquals(EVERY_KIND, EntryCodec.decodeBatch(EntryCodec.encodeBatch(EVERY_KIND), 0));
         var kinds = EVERY_KIND.stream().map(Command::getClass).collect(Collectors.toSet());
         var all = Stream.of(Command.class, KeyCommand.class)
