@@ -167,19 +167,17 @@ final class DiscoveryFlags {
         spec.addOption(FlagReader.option(
                 "N",
                 "memory limit for tokens, registrations and reports, above which new tokens are rejected"
-                    + " (default a quarter of the heap; 0 for no limit)",
+                        + " (default a quarter of the heap; 0 for no limit)",
                 MAX_DATA_BYTES));
-        spec.addOption(
-                FlagReader.option("N", "maximum number of stored tokens (default no limit)", MAX_TOKENS));
+        spec.addOption(FlagReader.option("N", "maximum number of stored tokens (default no limit)", MAX_TOKENS));
         spec.addOption(FlagReader.option(
                 "N",
-                "maximum size of a registration value (default " + Capacity.DEFAULT.valueBytes()
-                        + "; 0 for no limit)",
+                "maximum size of a registration value (default " + Capacity.DEFAULT.valueBytes() + "; 0 for no limit)",
                 MAX_VALUE_BYTES));
         spec.addOption(OptionSpec.builder(PERMISSIVE)
                 .description(
                         "accept everything that discovery.etcd.io accepts: any size, unknown tokens, invalid values,"
-                    + " overwrites and deletes; only connection limits apply")
+                                + " overwrites and deletes; only connection limits apply")
                 .build());
         EdgeFlags.addTo(spec);
         spec.addOption(OptionSpec.builder(HELP).description("show this help").build());

@@ -50,7 +50,8 @@ class GroupTlsTest {
                         "--peer-trusted-ca-file=" + authorities,
                         "--peer-client-cert-auth"));
             }
-            Eventually.await("a leader", () -> services.getFirst().get("/health").statusCode() == 200);
+            Eventually.await(
+                    "a leader", () -> services.getFirst().get("/health").statusCode() == 200);
             String token = services.getFirst().newToken(3).replaceAll(".*/", "/");
             assertEquals(200, services.getLast().get(token).statusCode());
 

@@ -54,11 +54,9 @@ record GlobalOptions(
     private static final Flag ENDPOINTS =
             Flag.text("endpoints", "comma-separated client URLs (default http://127.0.0.1:2379,http://127.0.0.1:4001)");
     private static final Flag CERT_FILE = Flag.text("cert-file", "PEM client certificate for TLS");
-    private static final Flag KEY_FILE =
-            Flag.text("key-file", "PEM client key; may be the certificate file");
+    private static final Flag KEY_FILE = Flag.text("key-file", "PEM client key; may be the certificate file");
     private static final Flag CA_FILE = Flag.text("ca-file", "PEM CA bundle that verifies server certificates");
-    private static final Flag USERNAME = Flag.text(
-                    "username", "user[:password]; prompts for the password if omitted")
+    private static final Flag USERNAME = Flag.text("username", "user[:password]; prompts for the password if omitted")
             .withLetter("u");
     private static final Flag TIMEOUT =
             Flag.duration("timeout", "1s", "connect timeout and response header timeout per endpoint");

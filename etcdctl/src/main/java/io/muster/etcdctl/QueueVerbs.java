@@ -18,7 +18,7 @@ final class QueueVerbs {
                     new Verb.Leaf(
                             "pop",
                             "wait for a value and print it, or pass it to a program as ETCD_QUEUE_VALUE and"
-                    + " remove it if the program succeeds",
+                                    + " remove it if the program succeeds",
                             "<queue> [program] [arguments...]",
                             List.of(HoldVerbs.TTL),
                             QueueVerbs::pop)));

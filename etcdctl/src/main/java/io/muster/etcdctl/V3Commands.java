@@ -28,8 +28,7 @@ final class V3Commands {
     private static final Flag DIAL_TIMEOUT = Flag.duration("dial-timeout", "2s", "connection timeout");
     private static final Flag DATA_DIR = Flag.text("data-dir", "restore: data directory (default NAME.etcd)");
     private static final Flag WAL_DIR = Flag.text("wal-dir", "restore: dedicated WAL directory");
-    private static final Flag NAME =
-            Flag.text("name", "restore: member name").withDefault("default");
+    private static final Flag NAME = Flag.text("name", "restore: member name").withDefault("default");
     private static final Flag CLUSTER = Flag.text("initial-cluster", "restore: initial members of the new cluster")
             .withDefault("default=http://localhost:2380");
     private static final Flag TOKEN = Flag.text("initial-cluster-token", "restore: token of the new cluster")

@@ -48,11 +48,7 @@ final class VerbTable {
                     List.of(CHECK_FOREVER),
                     VerbTable::health),
             new Verb.Leaf(
-                    "mk",
-                    "create a key; fail if it exists",
-                    "<key> <value>",
-                    List.of(IN_ORDER, TTL),
-                    VerbTable::mk),
+                    "mk", "create a key; fail if it exists", "<key> <value>", List.of(IN_ORDER, TTL), VerbTable::mk),
             new Verb.Leaf(
                     "mkdir", "create a directory; fail if it already exists", "<key>", List.of(TTL), VerbTable::mkdir),
             new Verb.Leaf(
@@ -75,8 +71,7 @@ final class VerbTable {
                     "<key> <value>",
                     List.of(TTL, SWAP_WITH_VALUE, SWAP_WITH_INDEX),
                     VerbTable::set),
-            new Verb.Leaf(
-                    "setdir", "create a directory, replacing any key", "<key>", List.of(TTL), VerbTable::setdir),
+            new Verb.Leaf("setdir", "create a directory, replacing any key", "<key>", List.of(TTL), VerbTable::setdir),
             new Verb.Leaf(
                     "update", "update the value of an existing key", "<key> <value>", List.of(TTL), VerbTable::update),
             new Verb.Leaf("updatedir", "update the TTL of a directory", "<key>", List.of(TTL), VerbTable::updatedir),

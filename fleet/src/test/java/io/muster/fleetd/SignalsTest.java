@@ -12,8 +12,7 @@ class SignalsTest {
         CountDownLatch arrived = new CountDownLatch(1);
         // without a handler this one does nothing
         Signals.on("URG", arrived::countDown);
-        new ProcessBuilder(
-                        "sh", "-c", "kill -URG " + ProcessHandle.current().pid())
+        new ProcessBuilder("sh", "-c", "kill -URG " + ProcessHandle.current().pid())
                 .start()
                 .waitFor();
         assertTrue(arrived.await(10, TimeUnit.SECONDS));

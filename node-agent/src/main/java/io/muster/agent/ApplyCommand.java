@@ -11,8 +11,7 @@ import picocli.CommandLine.Spec;
 /// `node-agent apply FILE`
 @Command(
         name = "apply",
-        description =
-                "Apply user-data to this system, running the steps that plan prints. Idempotent.",
+        description = "Apply user-data to this system, running the steps that plan prints. Idempotent.",
         mixinStandardHelpOptions = true)
 final class ApplyCommand implements Callable<Integer> {
     @Mixin

@@ -12,10 +12,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "boot",
         description = "Find this machine's user-data, apply it and save a boot report. Without a --from option,"
-                    + " the CoreOS locations are searched: a config drive at /media/configdrive or /media/configvirtfs,"
-                    + " an OVF environment at /media/ovfenv/ovf-env.xml, cloud-config-url on the kernel command line,"
-                    + " /var/lib/coreos-vagrant/vagrantfile-user-data and /var/lib/coreos-install/user_data."
-                    + " If cloud-init provisioned the machine, only the coreos section of its user-data is applied.",
+                + " the CoreOS locations are searched: a config drive at /media/configdrive or /media/configvirtfs,"
+                + " an OVF environment at /media/ovfenv/ovf-env.xml, cloud-config-url on the kernel command line,"
+                + " /var/lib/coreos-vagrant/vagrantfile-user-data and /var/lib/coreos-install/user_data."
+                + " If cloud-init provisioned the machine, only the coreos section of its user-data is applied.",
         mixinStandardHelpOptions = true)
 final class BootCommand implements Callable<Integer> {
     @Mixin

@@ -15,7 +15,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "report",
         description = "Send the boot report to the discovery token's status page once the member has registered."
-                    + " Always exits with 0, so it cannot fail a unit.",
+                + " Always exits with 0, so it cannot fail a unit.",
         mixinStandardHelpOptions = true)
 final class ReportCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);

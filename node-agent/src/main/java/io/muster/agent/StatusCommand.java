@@ -18,9 +18,8 @@ import picocli.CommandLine.Spec;
 /// `node-agent status`
 @Command(
         name = "status",
-        description =
-                "Print the boot report and check its units. Exits with 0 if the machine is in the desired state,"
-                    + " 1 on failure, and 3 if units are still starting or there is no user-data.",
+        description = "Print the boot report and check its units. Exits with 0 if the machine is in the desired state,"
+                + " 1 on failure, and 3 if units are still starting or there is no user-data.",
         mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
     private static final int NOT_YET = 3;

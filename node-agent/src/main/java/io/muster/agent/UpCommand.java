@@ -48,10 +48,7 @@ final class UpCommand implements Callable<Integer> {
     private static final int SECRET = 0600;
     private static final int READ_ONLY = 0444;
 
-    @Option(
-            names = "--user-data",
-            paramLabel = "FILE",
-            description = "user-data file, if no --from option is given")
+    @Option(names = "--user-data", paramLabel = "FILE", description = "user-data file, if no --from option is given")
     private @Nullable Path file;
 
     @Option(names = "--root", paramLabel = "DIR", required = true, description = "target root directory")

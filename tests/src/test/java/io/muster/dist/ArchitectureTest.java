@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// Checks the compiled classes and the POMs against the diagram and the rules in `docs/ARCHITECTURE.md`.
 class ArchitectureTest {
     private static final String SERVER = "io.muster.keyspace.server.";
-    private static final String WALL_CLOCK = "java\\.time\\.\\w+\\.(now|system\\w*)|java\\.lang\\.System\\.currentTimeMillis";
+    private static final String WALL_CLOCK =
+            "java\\.time\\.\\w+\\.(now|system\\w*)|java\\.lang\\.System\\.currentTimeMillis";
 
     private static final JavaClasses CLASSES = Reactor.mainClasses();
     private static final Map<String, String> MODULE_OF_CLASS =
@@ -85,9 +86,7 @@ class ArchitectureTest {
     void librariesStayInTheirPackages() {
         forbid(not(resideInAnyPackage(SERVER + "raft.engine")), resideInAnyPackage("io.microraft.."));
         forbid(not(in("grpc", "grpc-messages")), resideInAnyPackage("io.grpc..", "io.netty.."));
-        forbid(
-                not(resideInAnyPackage("io.muster.cloudconfig", "io.muster.etcdctl")),
-                resideInAnyPackage("org.yaml.."));
+        forbid(not(resideInAnyPackage("io.muster.cloudconfig", "io.muster.etcdctl")), resideInAnyPackage("org.yaml.."));
         forbid(in("keyspace"), resideInAnyPackage("org.slf4j.."));
     }
 
@@ -107,14 +106,16 @@ class ArchitectureTest {
     void coresDoNoIo() {
         // a URI is only a value
         forbid(CORE, nameMatching("java\\.(io\\.File|nio\\.file\\.|nio\\.channels\\.|net\\.(?!URI)).*"));
-        // Jackson's parser declares IOException even when it reads an array
+        // parsers may read a stream that the caller opened
         forbid(in("keyspace"), nameMatching("java\\.(io\\.(?!IOException$|Serializable$)|net\\.).*"));
     }
 
     @Test
     void coresUseNoClockOrThread() {
         forbidCalls(CORE, WALL_CLOCK + "|java\\.lang\\.System\\.nanoTime");
-        forbid(CORE, nameMatching("java\\.lang\\.Thread|java\\.util\\.(Timer|concurrent\\.(\\w*Executor|ForkJoin)\\w*)"));
+        forbid(
+                CORE,
+                nameMatching("java\\.lang\\.Thread|java\\.util\\.(Timer|concurrent\\.(\\w*Executor|ForkJoin)\\w*)"));
         forbidCalls(in("keyspace"), ".*\\.(wait|supplyAsync|runAsync)|java\\.util\\.concurrent\\.\\w+\\.join");
     }
 

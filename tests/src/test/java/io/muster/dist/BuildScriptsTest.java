@@ -82,7 +82,9 @@ class BuildScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"build", "test --all -pl dist -am -Dtest=X", "bench tls --rounds 2", "chaos --seed -5 --recipes"})
+    @ValueSource(
+            strings = {"build", "test --all -pl dist -am -Dtest=X", "bench tls --rounds 2", "chaos --seed -5 --recipes"
+            })
     void validCommandLineStartsTheJob(String job) {
         run("muster " + job);
 

@@ -28,7 +28,8 @@ class ComposeIT {
             Path.of(System.getProperty("muster.sources", "..")).toAbsolutePath();
 
     private final int port = Ports.free(4);
-    private final String project = "muster-compose-test-" + ProcessHandle.current().pid() + "-" + port;
+    private final String project =
+            "muster-compose-test-" + ProcessHandle.current().pid() + "-" + port;
     private final Map<String, String> environment = new HashMap<>();
 
     @TempDir

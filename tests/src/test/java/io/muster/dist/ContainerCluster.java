@@ -3,7 +3,6 @@ package io.muster.dist;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.ContainerNetwork;
-import com.github.dockerjava.api.model.Network.Ipam;
 import com.github.dockerjava.api.model.Volume;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
@@ -38,19 +37,18 @@ final class ContainerCluster implements AutoCloseable {
 
         /// At the port of this machine that leads to it; another one each time the container is started.
         V2Client client() {
-            String port =
-                    container
-                            .handle()
-                            .getCurrentContainerInfo()
-                            .getNetworkSettings()
-                            .getPorts()
-                            .getBindings()
-                            .entrySet()
-                            .stream()
-                            .filter(entry -> entry.getKey().getPort() == CLIENT_PORT)
-                            .map(entry -> entry.getValue()[0].getHostPortSpec())
-                            .findFirst()
-                            .orElseThrow();
+            String port = container
+                    .handle()
+                    .getCurrentContainerInfo()
+                    .getNetworkSettings()
+                    .getPorts()
+                    .getBindings()
+                    .entrySet()
+                    .stream()
+                    .filter(entry -> entry.getKey().getPort() == CLIENT_PORT)
+                    .map(entry -> entry.getValue()[0].getHostPortSpec())
+                    .findFirst()
+                    .orElseThrow();
             return new V2Client("http://127.0.0.1:" + port);
         }
 
@@ -109,7 +107,8 @@ final class ContainerCluster implements AutoCloseable {
 
     /// A fresh token, as the containers know its URL.
     String newToken(int size) throws IOException {
-        V2Client client = new V2Client("http://127.0.0.1:" + containers.getFirst().getMappedPort(DISCOVERY_PORT));
+        V2Client client =
+                new V2Client("http://127.0.0.1:" + containers.getFirst().getMappedPort(DISCOVERY_PORT));
         return client.get("/new?size=" + size).body().strip();
     }
 
@@ -119,7 +118,8 @@ final class ContainerCluster implements AutoCloseable {
                 LIMIT,
                 () -> {
                     for (Member member : members) {
-                        if (member.container().handle().isRunning() && member.client().leads()) {
+                        if (member.container().handle().isRunning()
+                                && member.client().leads()) {
                             return member;
                         }
                     }

@@ -24,7 +24,6 @@ class DemoIT {
                         "--check"));
 
         assertEquals(0, demo.exitCode(), demo.output() + demo.errors());
-        assertTrue(
-                demo.output().endsWith("The cluster survived a leader failure with no data loss.\n"), demo.output());
+        assertTrue(demo.output().endsWith("The cluster survived a leader failure with no data loss.\n"), demo.output());
     }
 }

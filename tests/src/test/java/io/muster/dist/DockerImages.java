@@ -17,7 +17,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.testcontainers.images.builder.ImageFromDockerfile;
 
 /// The images of the Docker suites, built from local files by the first test JVM that needs one. The tag is a hash of
 /// the inputs. A build removes the older tags of its repository, so an engine keeps one image of each kind.

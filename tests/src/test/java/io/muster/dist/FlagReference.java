@@ -30,8 +30,8 @@ final class FlagReference {
             same information with `--help`.""";
 
     /// Flags, variables, paths and placeholders, which Markdown must not interpret.
-    private static final Pattern CODE = Pattern.compile("(?<=^|[ (])(?:--|-[a-z]|/\\w|[^ (]*[_<$*=\\[]|https?://)"
-            + "(?:[^ ]*[^ ,;:.)])?(?=[,;:.)]*(?: |$))");
+    private static final Pattern CODE = Pattern.compile(
+            "(?<=^|[ (])(?:--|-[a-z]|/\\w|[^ (]*[_<$*=\\[]|https?://)" + "(?:[^ ]*[^ ,;:.)])?(?=[,;:.)]*(?: |$))");
 
     private static final Function<Entry, String> NO_VARIABLE = _ -> "";
 
@@ -61,7 +61,8 @@ final class FlagReference {
 
         blocks.add("### etcd --compat=0.4");
         blocks.add("These flags are added, or replace those above.");
-        List<Entry> v04 = ProgramHelp.etcd("--compat=0.4", "--help").from("  --name").entries(HelpText.ETCD);
+        List<Entry> v04 =
+                ProgramHelp.etcd("--compat=0.4", "--help").from("  --name").entries(HelpText.ETCD);
         table("Flag", without(v04, flags), variable("ETCD_"));
         blocks.add("Flag aliases: " + aliases("-", "shortcuts"));
         blocks.add("Additional environment variables: " + aliases("", "variables"));
@@ -113,7 +114,8 @@ final class FlagReference {
     }
 
     private static List<Entry> userDataFlags() throws ReflectiveOperationException {
-        CommandLine apply = Objects.requireNonNull(ProgramHelp.nodeAgent().subcommands().get("apply"));
+        CommandLine apply =
+                Objects.requireNonNull(ProgramHelp.nodeAgent().subcommands().get("apply"));
         return HelpText.options(apply.getCommandSpec());
     }
 
@@ -135,7 +137,8 @@ final class FlagReference {
         paragraph(help.firstLine());
         usage(help.section("Usage:").text());
         etcdctlOptions(help);
-        paragraph("Options take precedence over environment variables. " + help.from("Exit codes:").text());
+        paragraph("Options take precedence over environment variables. "
+                + help.from("Exit codes:").text());
         for (Entry command : help.commands()) {
             if (!command.names().equals("help")) {
                 etcdctlCommand(command.names(), "###");

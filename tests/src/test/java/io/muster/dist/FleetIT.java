@@ -194,8 +194,8 @@ class FleetIT extends OnSystemdMachines {
                 .await(
                         "three reboots",
                         () -> {
-                            List<String> states = Concurrently.map(nodes, node -> node.exec("sh", "-c", probe)
-                                    .output());
+                            List<String> states = Concurrently.map(
+                                    nodes, node -> node.exec("sh", "-c", probe).output());
                             int up = (int) states.stream()
                                     .filter(state -> state.startsWith("active"))
                                     .count();
@@ -256,7 +256,8 @@ class FleetIT extends OnSystemdMachines {
     }
 
     private static String fleetctl(Container node, String line) {
-        Command command = node.exec("sh", "-c", "cd /home/core && /opt/muster/bin/fleetctl --request-timeout=20 " + line);
+        Command command =
+                node.exec("sh", "-c", "cd /home/core && /opt/muster/bin/fleetctl --request-timeout=20 " + line);
         return (command.output() + command.errors()).strip();
     }
 }

@@ -50,8 +50,8 @@ record FleetOperations(List<Container> nodes) {
 
     private void startFails(String unit, String text, String cause) {
         write(unit, text);
-        Command start =
-                nodes.getFirst().exec("fleetctl", "--request-timeout=20", "start", "--block-attempts=60", "/srv/" + unit);
+        Command start = nodes.getFirst()
+                .exec("fleetctl", "--request-timeout=20", "start", "--block-attempts=60", "/srv/" + unit);
         assertEquals(1, start.exitCode(), unit);
         assertTrue(start.errors().contains(cause), start.errors());
     }

@@ -43,7 +43,8 @@ record HelpText(String text) {
             if (!stated.find()) {
                 return new Entry(names, defaultValue, description);
             }
-            return new Entry(names, stated.group(1), stated.replaceFirst(stated.group().endsWith(")") ? "" : " ("));
+            return new Entry(
+                    names, stated.group(1), stated.replaceFirst(stated.group().endsWith(")") ? "" : " ("));
         }
 
         /// The longest name, without dashes or a value.

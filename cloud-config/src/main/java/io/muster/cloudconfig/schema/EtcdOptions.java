@@ -32,8 +32,7 @@ final class EtcdOptions {
                 etcd2Only(text("discovery_fallback", "behavior when discovery fails: exit or proxy")),
                 etcd2Only(text("discovery_srv", "DNS domain whose SRV records list the initial members")),
                 etcd2Only(text("discovery_proxy", "HTTP proxy for requests to the discovery service")),
-                etcd2Only(
-                        whole("election_timeout", "election timeout in milliseconds")),
+                etcd2Only(whole("election_timeout", "election timeout in milliseconds")),
                 etcd2Only(flag("force_new_cluster", "starts a new single-member cluster from existing data")),
                 text("graphite_host", "Graphite server for metrics, HOST:PORT"),
                 etcd2Only(whole("heartbeat_interval", "heartbeat interval in milliseconds")),

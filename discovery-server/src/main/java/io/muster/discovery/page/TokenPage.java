@@ -100,8 +100,7 @@ record TokenPage(
         view.end().ifPresent(at -> facts.add(new Fact("Expires", Moment.of(at))));
         String explanation =
                 switch (view.state()) {
-                    case TokenView.Waiting _ ->
-                        "The cluster starts when all initial members have registered.";
+                    case TokenView.Waiting _ -> "The cluster starts when all initial members have registered.";
                     case TokenView.Complete _ ->
                         "All initial members have registered. Each new cluster needs a new token.";
                     case TokenView.Expired _ ->

@@ -74,9 +74,8 @@ record PooledTransport(HttpClient http, Duration timeout, Optional<String> autho
 
     private static Map<String, String> headers(HttpHeaders headers) {
         return headers.map().keySet().stream()
-                .collect(Collectors.toMap(
-                        name -> name.toLowerCase(Locale.ROOT),
-                        name -> headers.firstValue(name).orElse("")));
+                .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> headers.firstValue(name)
+                        .orElse("")));
     }
 
     // The JDK's ConnectException has no message.

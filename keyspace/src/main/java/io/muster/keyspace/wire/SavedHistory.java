@@ -13,14 +13,14 @@ import io.muster.keyspace.store.Store;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The events in a saved store. Clients may ask for them by index after the restart.
 final class SavedHistory {
-    private final Map<Long, Event> events = new HashMap<>();
+    private final Map<Long, Event> events = new LinkedHashMap<>();
     private long startIndex;
 
     /// Reads the member `WatcherHub` of a store.

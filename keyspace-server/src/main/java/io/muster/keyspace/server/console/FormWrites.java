@@ -83,9 +83,7 @@ record FormWrites(Keyspace keyspace, Limit pending) {
                 refused(
                         409,
                         "Another client modified this key. Its current value is shown above. "
-                                + (isRemoval
-                                        ? "Delete again to confirm."
-                                        : "Save again to overwrite it."));
+                                + (isRemoval ? "Delete again to confirm." : "Save again to overwrite it."));
             case KEY_NOT_FOUND -> refused(409, "This key no longer exists. Save again to recreate it.");
             case KEY_EXISTS -> refused(409, name + " already exists. Open it to edit it.");
             case NOT_A_FILE -> refused(409, name + " is a directory.");

@@ -72,8 +72,8 @@ class PeerLinksTest {
 
     @Test
     void eachAddressOfAMemberIsTried() throws Exception {
-        MemberInfo named = new MemberInfo(
-                0x77, "", List.of("http://" + TestNames.TWO_ADDRESSES + ":" + Ports.free()), List.of());
+        MemberInfo named =
+                new MemberInfo(0x77, "", List.of("http://" + TestNames.TWO_ADDRESSES + ":" + Ports.free()), List.of());
         rolls.get(0).members.add(named);
         try (PeerLinks first = peers(0);
                 PeerLinks _ = peers(named, new FixedCluster(List.of(named)))) {

@@ -201,11 +201,7 @@ public final class TestCluster implements AutoCloseable {
                 new Membership(CLUSTER, info(id), metByJoiners.getOrDefault(id, founders), ids()),
                 new DataSettings(dataDir(id), null, Retention.DEFAULT, MIN_FREE_BYTES),
                 new RaftSettings(
-                        Duration.ofMillis(50),
-                        electionTimeout,
-                        snapshotCount,
-                        Store.DEFAULT_HISTORY_SIZE,
-                        false),
+                        Duration.ofMillis(50), electionTimeout, snapshotCount, Store.DEFAULT_HISTORY_SIZE, false),
                 PeerPort.of(List.of(new PeerPort.Listen(address, null)), null),
                 forced == id,
                 () -> InstantSource.system().instant().plus(clockErrors.getOrDefault(id, Duration.ZERO)));
