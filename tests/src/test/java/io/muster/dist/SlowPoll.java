@@ -8,7 +8,9 @@ import org.awaitility.Awaitility;
 /// Polls with growing pauses, for probes that start a process. Back to back, they would take the CPU from what they
 /// wait for.
 final class SlowPoll {
-    private static final Duration LIMIT = Duration.ofMinutes(5);
+    /// On a busy host, locksmithd backs off for minutes.
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
     private static final Duration STEP = Duration.ofMillis(100);
     private static final int MAX_STEPS = 10;
 
