@@ -72,8 +72,8 @@ final class Guides {
                 [X-Fleet]
                 Conflicts=greeter@*
                 END
-                fleetctl load greeter@{1..3} | grep -c ' loaded on '
-                fleetctl start greeter@{1..3} | grep -c ' launched on '""", "3\n3");
+                fleetctl load greeter@{1..3} 2>&1 | grep -c ' loaded on '
+                fleetctl start greeter@{1..3} 2>&1 | grep -c ' launched on '""", "3\n3");
         Concurrently.forEach(List.of(1, 2, 3), unit -> {
             String remote = "fleetctl --strict-host-key-checking=false %s greeter@" + unit + " 2>&1";
             await(remote.formatted("journal") + " | grep -c ': hello'", "1");
