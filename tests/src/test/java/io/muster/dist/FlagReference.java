@@ -33,8 +33,6 @@ final class FlagReference {
     private static final Pattern CODE = Pattern.compile(
             "(?<=^|[ (])(?:--|-[a-z]|/\\w|[^ (]*[_<$*=\\[]|https?://)" + "(?:[^ ]*[^ ,;:.)])?(?=[,;:.)]*(?: |$))");
 
-    private static final Function<Entry, String> NO_VARIABLE = _ -> "";
-
     private final List<String> blocks = new ArrayList<>(List.of(INTRODUCTION));
 
     private FlagReference() {}
@@ -106,11 +104,11 @@ final class FlagReference {
                 blocks.add("Accepts the [user-data flags](#user-data-flags).");
                 options = without(options, shared);
             }
-            table("Flag", options, NO_VARIABLE);
+            table("Flag", options, _ -> "");
         }
         blocks.add("### User-data flags");
         blocks.add("Shared by " + String.join(", ", sharing) + ".");
-        table("Flag", shared, NO_VARIABLE);
+        table("Flag", shared, _ -> "");
     }
 
     private static List<Entry> userDataFlags() throws ReflectiveOperationException {
@@ -128,7 +126,7 @@ final class FlagReference {
         List<Entry> flags = help.entries(HelpText.CLOUDINIT).stream()
                 .map(flag -> new Entry(flag.names(), flag.defaultValue(), descriptions.getOrDefault(flag.name(), "")))
                 .toList();
-        table("Flag", flags, NO_VARIABLE);
+        table("Flag", flags, _ -> "");
     }
 
     private void etcdctl() throws ReflectiveOperationException {
@@ -170,7 +168,7 @@ final class FlagReference {
         }
         if (help.commands().isEmpty()) {
             usage(help.section("Usage:").text());
-            table("Flag", help.section("Command options:").entries(HelpText.ETCDCTL), NO_VARIABLE);
+            table("Flag", help.section("Command options:").entries(HelpText.ETCDCTL), _ -> "");
             help.text().lines().filter(line -> line.startsWith("If <value>")).forEach(this::paragraph);
         }
     }
@@ -178,7 +176,7 @@ final class FlagReference {
     private void fleetd() throws ReflectiveOperationException {
         HelpText help = ProgramHelp.fleetd();
         blocks.add("## fleetd");
-        table("Flag", help.section("usage:").entries(HelpText.FLEETCTL), NO_VARIABLE);
+        table("Flag", help.section("usage:").entries(HelpText.FLEETCTL), _ -> "");
         blocks.add("Settings are `name=value` lines in the configuration file. Environment variables take precedence.");
         table("Setting", help.section("Settings").entries(HelpText.SETTING), variable("FLEET_"));
     }
@@ -195,7 +193,7 @@ final class FlagReference {
                 blocks.add("### fleetctl " + command.names());
                 paragraph(own.firstLine());
                 usage(own.section("Usage:").text());
-                table("Flag", own.section("Options:").entries(HelpText.FLEETCTL), NO_VARIABLE);
+                table("Flag", own.section("Options:").entries(HelpText.FLEETCTL), _ -> "");
             }
         }
     }
@@ -205,13 +203,13 @@ final class FlagReference {
         blocks.add("## locksmithd");
         paragraph(daemon.firstLine());
         table("Flag", daemon.section("Options").entries(HelpText.ETCDCTL), variable("LOCKSMITHD_"));
-        table("Environment variable", daemon.section("Environment:").entries(HelpText.SETTING), NO_VARIABLE);
+        table("Environment variable", daemon.section("Environment:").entries(HelpText.SETTING), _ -> "");
 
         HelpText client = ProgramHelp.locksmith("Locksmithctl");
         blocks.add("## locksmithctl");
         paragraph(client.firstLine());
         usage(client.section("Usage:").text());
-        table("Command", client.commands(), NO_VARIABLE);
+        table("Command", client.commands(), _ -> "");
         table("Flag", client.section("Options").entries(HelpText.ETCDCTL), variable("LOCKSMITHCTL_"));
     }
 

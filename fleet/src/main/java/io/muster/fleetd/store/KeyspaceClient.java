@@ -23,6 +23,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -99,7 +100,7 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     /// Opens what tells of all changes at and below a key from now on.
     Changes watch(Key key) {
         String target = "/v2/keys" + V2Request.encodePath(key.path()) + "?recursive=true&stream=true&wait=true";
-        URI member = current.get();
+        URI member = Objects.requireNonNull(current.get());
         try {
             Changes changes = new Changes(member, transport.send(member, HttpRequest.hold(target), Deadline.NONE));
             watches.removeIf(Changes::isClosed);
@@ -133,7 +134,7 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
         V2Request wait = V2Request.of(new WatchRequest(key, true, false, since));
         try {
             return transport
-                    .poll(current.get(), HttpRequest.of(wait), limit)
+                    .poll(Objects.requireNonNull(current.get()), HttpRequest.of(wait), limit)
                     .filter(answer -> answer.body().length > 0)
                     .map(KeyspaceClient::outcome);
         } catch (IOException e) {
