@@ -1,6 +1,7 @@
 package io.muster.dist;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.NotFoundException;
 import io.muster.testing.Prerequisites;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +81,11 @@ final class DockerEngine {
     private static void removeIfOrphaned(Map<String, String> labels, Runnable removal) {
         long owner = Long.parseLong(Objects.requireNonNull(labels.get(OWNER)));
         if (ProcessHandle.of(owner).isEmpty()) {
-            removal.run();
+            try {
+                removal.run();
+            } catch (NotFoundException e) {
+                System.out.println("its owner removed a leftover while exiting: " + e.getMessage());
+            }
         }
     }
 }
