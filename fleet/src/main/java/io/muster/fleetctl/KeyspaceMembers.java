@@ -54,8 +54,9 @@ final class KeyspaceMembers implements SharedKeyspace, Transport<Server, Runtime
             return answer;
         } catch (CommandFailure | KeyspaceUnavailable e) {
             String message = String.valueOf(e.getMessage());
-            // A tunnel that did not start, a redirect and a 4xx response have changed nothing.
-            throw status / 100 == 2 || status >= 500 ? new IOException(message, e) : new MemberUnreachable(message);
+            // A tunnel that did not start, a redirect, a 4xx and a 501 response have changed nothing.
+            boolean unknown = status / 100 == 2 || (status >= 500 && status != 501);
+            throw unknown ? new IOException(message, e) : new MemberUnreachable(message);
         }
     }
 

@@ -15,6 +15,8 @@ import java.net.URL;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Writes to an endpoint that serves reads, and then fails.
 class WriteFailoverTest extends WithCluster {
@@ -42,9 +44,10 @@ class WriteFailoverTest extends WithCluster {
         assertUnknown(destroy("api", cluster.url(), NO_RESPONSE));
     }
 
-    @Test
-    void rejectedWriteGoesToTheNextEndpoint() throws IOException {
-        assertEquals(new CommandLine(0, "Destroyed a.service\n", ""), destroy("etcd", cluster.keyspace.url(), 405));
+    @ParameterizedTest
+    @ValueSource(ints = {405, 501})
+    void rejectedWriteGoesToTheNextEndpoint(int status) throws IOException {
+        assertEquals(new CommandLine(0, "Destroyed a.service\n", ""), destroy("etcd", cluster.keyspace.url(), status));
         assertEquals(1, writes.get());
         assertFalse(unitExists());
     }

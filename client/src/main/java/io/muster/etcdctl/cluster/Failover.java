@@ -32,7 +32,7 @@ public final class Failover<T, E extends Exception> {
         return endpoints.get(preferred.get());
     }
 
-    /// The first response that is not a server error.
+    /// The first response that is not a server error, or a 501 from the last endpoint.
     public HttpResponse ask(HttpRequest request, Deadline deadline) throws ClusterUnavailable, E {
         List<String> attempts = new ArrayList<>();
         HttpResponse response = null;
@@ -43,8 +43,9 @@ public final class Failover<T, E extends Exception> {
             boolean sent = true;
             try {
                 response = transport.send(endpoint, request, deadline);
-                // Status 501 is no fault of this member: no member supports the request.
-                if (response.status() < 500 || response.status() == 501) {
+                // Status 501 means not applied. Another endpoint may accept what a read-only proxy rejects.
+                sent = response.status() != 501;
+                if (response.status() < 500 || (!sent && i == endpoints.size() - 1)) {
                     preferred.set(at);
                     return response;
                 }

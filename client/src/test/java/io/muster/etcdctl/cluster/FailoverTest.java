@@ -72,9 +72,15 @@ class FailoverTest {
     }
 
     @Test
-    void clientErrorsAndNotImplementedAreResponses() throws Exception {
+    void clientErrorIsAResponse() throws Exception {
         assertEquals(412, status(over("412", "200"), WRITE));
-        assertEquals(501, status(over("501", "200"), READ));
+    }
+
+    @Test
+    void writeThatAnEndpointDoesNotImplementGoesToTheNext() throws Exception {
+        assertEquals(200, status(over("501", "200"), WRITE));
+        assertEquals(501, status(over("501", "501"), WRITE));
+        assertFalse(failure(over("501", "refused"), WRITE).isOutcomeUnknown());
     }
 
     @Test
