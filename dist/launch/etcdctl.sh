@@ -5,7 +5,8 @@ archive=$home/cds/etcdctl.jsa
 # A short class path starts faster. Offline commands need every library; the archive still matches, because the longer
 # class path starts with the short one.
 join "$home"/lib/etcdctl-*.jar "$home"/lib/client-*.jar "$home"/lib/common-*.jar "$home"/lib/keyspace-[0-9]*.jar \
-    "$home"/lib/jackson-core-*.jar "$home"/lib/snakeyaml-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/slf4j-*.jar
+    "$home"/lib/jackson-core-*.jar "$home"/lib/snakeyaml-*.jar "$home"/lib/pcollections-*.jar \
+    "$home"/lib/keyspace-server-*.jar "$home"/lib/slf4j-*.jar
 case " $* " in
 *" backup "* | *" snapshot "* | *"-data-dir"*)
     few=$class_path

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
+import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
@@ -83,6 +84,21 @@ class LaunchersIT {
 
             assertEquals(0, run.exitCode(), line + ": " + run.output() + run.errors());
             requireReady(95);
+        }
+    }
+
+    /// Unit tests run with every library; the launcher passes only a few.
+    @Test
+    void etcdctlClassPathSufficesForStoreFiles() throws IOException {
+        Files.writeString(directory.resolve("store.json"), "{\"Root\":{\"Children\":{\"a\":{\"Value\":\"1\"}}}}");
+        String etcdctl = image.program("etcdctl").toString();
+        try (StaticCluster cluster =
+                StaticCluster.start(List.of(image.program("etcd").toString()), directory, 1)) {
+            String endpoint = "--endpoints=" + cluster.clientUrl(0);
+            Command imported = Command.run(directory, etcdctl, endpoint, "import", "--snap=store.json");
+
+            assertEquals(0, imported.exitCode(), imported.toString());
+            assertEquals(new Command(0, "1\n", ""), Command.run(directory, etcdctl, endpoint, "get", "/a"));
         }
     }
 
