@@ -26,3 +26,6 @@ jobs:
           cache: maven
       - run: ./muster setup
       - run: ./muster test --all
+        env:
+          # The runner mounts the host's Docker socket, but the tests need an engine in this container.
+          DOCKER_HOST: unix:///nonexistent
