@@ -48,6 +48,8 @@
     <!-- test JVMs that run at once, per module -->
     <unit.forks>2</unit.forks>
     <it.forks>3</it.forks>
+    <!-- most test JVMs exit before the optimizing compiler pays off -->
+    <unit.jit>-XX:TieredStopAtLevel=1</unit.jit>
     <!-- true in CI: a test whose prerequisite is missing fails instead of being skipped -->
     <muster.suites.required>false</muster.suites.required>
     <maven.compiler.release>${jdk}</maven.compiler.release>
@@ -600,6 +602,7 @@
           </includes>
           <groups>${unit.tags}</groups>
           <forkCount>${unit.forks}</forkCount>
+          <argLine>${unit.jit}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>

@@ -13,6 +13,11 @@
   <artifactId>cloud-config</artifactId>
   <description>User-data: model, parser, rules, plan.</description>
 
+  <properties>
+    <!-- the fuzz tests need the optimizing compiler -->
+    <unit.jit>-XX:TieredStopAtLevel=4</unit.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

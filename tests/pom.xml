@@ -108,6 +108,8 @@
             <muster.sources>${project.basedir}/..</muster.sources>
           </systemPropertyVariables>
           <environmentVariables>
+            <!-- the suites start hundreds of short-lived servers, whose optimizing compilers would occupy the cores -->
+            <MUSTER_JAVA_OPTS>-XX:TieredStopAtLevel=1</MUSTER_JAVA_OPTS>
             <!-- Testcontainers pulls nothing, and its containers' ports are this machine's -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
