@@ -7,7 +7,7 @@ name=$2
 here=$(cd "$(dirname "$0")" && pwd)
 
 docker info >/dev/null 2>&1 || {
-    echo "docker's engine does not answer: install it (Debian: apt-get install docker.io) and start it." >&2
+    echo "cannot connect to the Docker engine: install it (Debian: apt-get install docker.io) and start it." >&2
     exit 1
 }
 context=$(mktemp -d)

@@ -139,12 +139,12 @@ Conflicts: etcd, etcd-server, etcd-client
 Installed-Size: $(du -sk --apparent-size --exclude=DEBIAN "$root" | cut -f1)
 Section: net
 Priority: optional
-Description: cluster that finds itself, and keeps its shared state
- Boots machines from a cloud-config document into a cluster that finds itself
- through a discovery URL, serves the etcd v2 keyspace and runs systemd units on
- any of its machines: keyspace-server (etcd), discovery-server, node-agent
- (coreos-cloudinit), etcdctl, fleetd, fleetctl, locksmithd and locksmithctl, with
- a Java runtime of their own.
+Description: etcd v2, discovery, cloud-config, fleet and locksmith replacement
+ Boots machines from a cloud-config file, forms a cluster through a discovery
+ URL, serves the etcd v2 API and schedules systemd units across the cluster.
+ Contains keyspace-server (etcd), discovery-server, node-agent
+ (coreos-cloudinit), etcdctl, fleetd, fleetctl, locksmithd, locksmithctl and a
+ Java runtime.
 CONTROL
 }
 

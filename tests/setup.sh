@@ -25,8 +25,8 @@ missing=
 for package in $packages; do
     is_installed "$package" || missing="$missing $package"
 done
+[ "$(id -u)" = 0 ] || fail "run it as root${missing:+; missing packages:$missing}"
 if [ -n "$missing" ]; then
-    [ "$(id -u)" = 0 ] || fail "run it as root to install:$missing"
     echo "installing:$missing"
     # shellcheck disable=SC2086 # a list of packages
     sh dist/install-packages.sh /usr/sbin/policy-rc.d $missing

@@ -21,7 +21,7 @@ public final class BenchOptions {
     /// @param known the known options, each with a word for its value, such as `--rounds=N`; a switch has none
     /// @throws IllegalArgumentException naming the wrong argument
     public BenchOptions(String[] args, String... known) {
-        usage = "; there are " + String.join(" ", known);
+        usage = "; valid options: " + String.join(" ", known);
         FlagScanner scanner = new FlagScanner(List.of(args));
         while (scanner.next()) {
             String name = scanner.flag();
