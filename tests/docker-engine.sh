@@ -23,6 +23,9 @@ start_docker() {
 
 stop_docker() {
     [ -n "${docker_pid:-}" ] || return 0
+    # dockerd would leave the bridges of an interrupted run behind, and their routes would capture the next run's traffic
+    docker ps -aq 2>/dev/null | xargs -r docker rm -f >/dev/null 2>&1 || true
+    docker network prune -f >/dev/null 2>&1 || true
     kill "$docker_pid" 2>/dev/null || true
     wait "$docker_pid" || true
     # dockerd leaves the host's network namespace mounted
