@@ -130,7 +130,13 @@ final class Creation {
             boolean rolls = known.desired() == TargetState.LAUNCHED
                     && known.isGlobal()
                     && Requirements.of(new UnitName(known.name()), file).global();
-            submit(known.name(), file, rolls ? TargetState.LAUNCHED : TargetState.INACTIVE);
+            try {
+                submit(known.name(), file, rolls ? TargetState.LAUNCHED : TargetState.INACTIVE);
+            } catch (FleetAway e) {
+                // the v2 API has no transactions, so the old unit is removed before the new one is stored
+                throw new FleetAway(e.getMessage() + "\nUnit " + known.name()
+                        + " may have been removed. Repeat the command to create it from the local file.");
+            }
         }
     }
 

@@ -213,7 +213,11 @@ final class FleetApi implements Fleet {
         String type = body.isEmpty() ? "" : "application/json";
         var request = new HttpRequest(method, "/fleet/v1" + target, type, body, body, false, method.equals("GET"));
         try {
-            return to.send(request, token.isEmpty() ? "" : "Bearer " + token);
+            HttpResponse response = to.send(request, token.isEmpty() ? "" : "Bearer " + token);
+            if (response.status() == 500 && !request.idempotent()) {
+                throw new IOException("status 500 from " + response.source() + "; see fleetd's log");
+            }
+            return response;
         } catch (IOException e) {
             boolean unknown = !request.idempotent() && !(e instanceof MemberUnreachable);
             throw new FleetAway((unknown ? FleetAway.UNKNOWN_OUTCOME : AWAY).formatted(e.getMessage()));

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URL;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,9 +40,19 @@ class WriteFailoverTest extends WithCluster {
         assertUnknown(destroy("etcd", cluster.keyspace.url(), 500));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {NO_RESPONSE, 500})
+    void failedApiWriteHasUnknownOutcome(int status) throws IOException {
+        assertUnknown(destroy("api", cluster.url(), status));
+    }
+
     @Test
-    void apiWriteWithoutResponseHasUnknownOutcome() throws IOException {
-        assertUnknown(destroy("api", cluster.url(), NO_RESPONSE));
+    void interruptedReplacementNamesTheRemedy() throws IOException {
+        String changed = file("a.service", "[Service]\nExecStart=/bin/true\n");
+        CommandLine result = write("etcd", cluster.keyspace.url(), NO_RESPONSE, "submit", "--replace", changed);
+
+        assertUnknown(result);
+        assertTrue(result.err().contains("Unit a.service may have been removed. Repeat the command"), result.err());
     }
 
     @ParameterizedTest
@@ -63,8 +74,12 @@ class WriteFailoverTest extends WithCluster {
         return cluster.keyspace.read(cluster.keys.under("job", "a.service")).isPresent();
     }
 
-    /// Destroys the unit with two endpoints. The first passes reads to the second, and ends writes with `status`.
     private CommandLine destroy(String driver, String healthy, int status) throws IOException {
+        return write(driver, healthy, status, "destroy", "a.service");
+    }
+
+    /// Runs a command with two endpoints. The first passes reads to the second, and ends writes with `status`.
+    private CommandLine write(String driver, String healthy, int status, String... command) throws IOException {
         HttpServer faulty = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         faulty.createContext("/", exchange -> {
             try (exchange) {
@@ -87,7 +102,8 @@ class WriteFailoverTest extends WithCluster {
         faulty.start();
         try {
             String endpoints = "http://127.0.0.1:" + faulty.getAddress().getPort() + "," + healthy;
-            return run("--driver=" + driver, "--endpoint=" + endpoints, "destroy", "a.service");
+            return run(Stream.concat(Stream.of("--driver=" + driver, "--endpoint=" + endpoints), Stream.of(command))
+                    .toArray(String[]::new));
         } finally {
             faulty.stop(0);
         }
