@@ -15,17 +15,26 @@ import java.util.TreeMap;
 /// @param now keys that have expired by then are omitted
 /// @param shown hidden keys to import with everything below them; other hidden keys are omitted
 record StoreDump(Instant now, List<Key> shown) {
+    /// The import is recursive.
+    private static final int MAX_DEPTH = 500;
+
     Subtree read(byte[] bytes) throws IOException {
         try {
             return subtree(Key.ROOT, SavedStoreReader.readTree(new ByteArrayInputStream(bytes)));
         } catch (IOException e) {
             throw new IOException("is not the JSON of a store: " + e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 
     private Subtree subtree(Key at, Tree tree) {
         if (tree instanceof Tree.File file) {
             return new Subtree.Leaf(file.value(), ttl(file));
+        }
+        if (at.depth() > MAX_DEPTH) {
+            throw new IllegalArgumentException(
+                    "has directories nested deeper than " + MAX_DEPTH + " levels; remove them from the file");
         }
         Map<String, Subtree> children = new TreeMap<>(Key.NAME_ORDER);
         ((Tree.Directory) tree).children().forEach((name, child) -> {

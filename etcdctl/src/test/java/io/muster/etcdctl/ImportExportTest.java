@@ -180,6 +180,23 @@ class ImportExportTest {
     }
 
     @Test
+    void emptyExpirationInAStoreDumpMeansNoTtl() throws IOException {
+        String file = file("store", "{\"Root\":{\"Children\":{\"a\":{\"ExpireTime\":\"\",\"Value\":\"1\"}}}}");
+
+        assertEquals(0, etcdctl("import", "--snap", file).exitCode());
+        assertEquals("1\n", etcdctl("get", "/a").out());
+    }
+
+    @Test
+    void tooDeepStoreDumpIsRefused() throws IOException {
+        String tree = "{\"Children\":{\"a\":".repeat(6000) + "{\"Value\":\"1\"}" + "}}".repeat(6000);
+        CommandLine result = etcdctl("import", "--snap", file("store", "{\"Root\":" + tree + "}"));
+
+        assertEquals(1, result.exitCode());
+        assertTrue(result.err().contains("nested deeper than 500 levels"), result.err());
+    }
+
+    @Test
     void theKeysOfADataDirectoryAreImportedWithoutTheSettingsOfItsCluster() throws IOException {
         Store store = new Store(10);
         for (String key : List.of("/a", "/_h/b", "/_etcd/config")) {

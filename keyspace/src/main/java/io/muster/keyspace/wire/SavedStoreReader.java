@@ -148,7 +148,7 @@ public final class SavedStoreReader {
                 case "Value" -> value = json.getText();
                 case "CreatedIndex" -> createdIndex = json.getLongValue();
                 case "ModifiedIndex" -> modifiedIndex = json.getLongValue();
-                case "ExpireTime" -> expiration = time(json.getText());
+                case "ExpireTime" -> expiration = json.getTextLength() == 0 ? null : time(json.getText());
                 case "Children" -> {
                     expect(json, json.currentToken(), JsonToken.START_OBJECT);
                     children = new TreeMap<>(Key.NAME_ORDER);
