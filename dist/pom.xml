@@ -100,6 +100,20 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- the launchers would also load the libraries of an older build -->
+            <id>clean-lib</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete dir="${image}/lib"/>
+                <delete file="${image}/built"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
             <id>launchers</id>
             <phase>package</phase>
             <goals>

@@ -107,7 +107,7 @@ class ArchitectureTest {
         // a URI is only a value
         forbid(CORE, nameMatching("java\\.(io\\.File|nio\\.file\\.|nio\\.channels\\.|net\\.(?!URI)).*"));
         // parsers may read a stream that the caller opened
-        forbid(in("keyspace"), nameMatching("java\\.(io\\.(?!IOException$|Serializable$)|net\\.).*"));
+        forbid(in("keyspace"), nameMatching("java\\.(io\\.(?!IOException$|InputStream$|Serializable$)|net\\.).*"));
     }
 
     @Test
