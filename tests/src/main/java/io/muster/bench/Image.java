@@ -16,7 +16,8 @@ public record Image(Path home) {
     /// The image in the system property `muster.image`, else the one below the current directory.
     public static Image current() {
         return new Image(Path.of(System.getProperty("muster.image", "dist/target/muster"))
-                .toAbsolutePath());
+                .toAbsolutePath()
+                .normalize());
     }
 
     /// The launcher of a program, for instance `etcdctl`.

@@ -106,6 +106,7 @@ class DebianClientIT {
     private Command run(int member, String... arguments) {
         List<String> command = new ArrayList<>(List.of(
                 etcdctl.toString(), "--endpoints", cluster.client(member).base()));
+        command.addAll(Tool.ETCDCTL_TIMEOUTS);
         command.addAll(List.of(arguments));
         return Command.run(directory, API, command);
     }

@@ -276,8 +276,7 @@ class EtcdctlIT {
     private Command run(Map<String, String> variables, String... arguments) {
         List<String> command = new ArrayList<>(List.of(etcdctl()));
         if (variables.isEmpty()) {
-            // the presets are too short for a busy build machine
-            command.addAll(List.of("--timeout", "20s", "--total-timeout", "30s"));
+            command.addAll(Tool.ETCDCTL_TIMEOUTS);
         }
         command.addAll(List.of(arguments));
         return Command.run(directory, variables, command);

@@ -95,10 +95,19 @@ class LaunchersIT {
         try (StaticCluster cluster =
                 StaticCluster.start(List.of(image.program("etcd").toString()), directory, 1)) {
             String endpoint = "--endpoints=" + cluster.clientUrl(0);
-            Command imported = Command.run(directory, etcdctl, endpoint, "import", "--snap=store.json");
+            Command imported = Command.run(
+                    directory,
+                    etcdctl,
+                    endpoint,
+                    "--timeout=20s",
+                    "--total-timeout=30s",
+                    "import",
+                    "--snap=store.json");
 
             assertEquals(0, imported.exitCode(), imported.toString());
-            assertEquals(new Command(0, "1\n", ""), Command.run(directory, etcdctl, endpoint, "get", "/a"));
+            assertEquals(
+                    "1",
+                    cluster.client(0).get("/v2/keys/a").json().at("/node/value").asText());
         }
     }
 

@@ -177,6 +177,7 @@ class MembershipIT {
 
     private String etcdctl(String via, String... arguments) {
         List<String> command = new ArrayList<>(List.of(etcdctl.toString(), "--endpoints", clientUrl(via)));
+        command.addAll(Tool.ETCDCTL_TIMEOUTS);
         command.addAll(List.of(arguments));
         Command done = Command.run(directory, API, command);
         assertEquals(0, done.exitCode(), done.output() + done.errors());

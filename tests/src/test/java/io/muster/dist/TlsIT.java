@@ -237,6 +237,7 @@ class TlsIT {
                 client.certificate().toString(),
                 "--key-file",
                 client.key().toString()));
+        command.addAll(Tool.ETCDCTL_TIMEOUTS);
         command.addAll(List.of(arguments));
         return Command.run(directory, Map.of("ETCDCTL_API", "2"), command);
     }

@@ -7,6 +7,7 @@ import io.muster.bench.RealEtcd;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 
 /// Programs of other projects that a suite needs. Where one is missing the suite is left out aloud; on a build server
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 final class Tool {
     /// Debian's, for which it packages modules; the one on the PATH may be another.
     static final String PYTHON = "/usr/bin/python3";
+
+    /// For a v2 etcdctl. Its default of 1 s is too short on a busy host, and etcd's then sends the write again.
+    static final List<String> ETCDCTL_TIMEOUTS = List.of("--timeout=20s", "--total-timeout=30s");
 
     private Tool() {}
 
