@@ -50,8 +50,6 @@
     <it.forks>3</it.forks>
     <!-- most test JVMs exit before the optimizing compiler pays off -->
     <unit.jit>-XX:TieredStopAtLevel=1</unit.jit>
-    <!-- true in CI: a test whose prerequisite is missing fails instead of being skipped -->
-    <muster.suites.required>false</muster.suites.required>
     <maven.compiler.release>${jdk}</maven.compiler.release>
 
     <error-prone.version>2.43.0</error-prone.version>
@@ -606,7 +604,6 @@
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
-            <muster.suites.required>${muster.suites.required}</muster.suites.required>
             <golden.update>${golden.update}</golden.update>
           </systemPropertyVariables>
         </configuration>

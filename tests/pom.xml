@@ -103,7 +103,6 @@
           <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
-            <muster.suites.required>${muster.suites.required}</muster.suites.required>
             <muster.image>${project.basedir}/../dist/target/muster</muster.image>
             <muster.sources>${project.basedir}/..</muster.sources>
           </systemPropertyVariables>
