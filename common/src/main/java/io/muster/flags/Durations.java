@@ -56,7 +56,7 @@ public final class Durations {
     private static long nanosOf(String unit) {
         return switch (unit) {
             case "ns" -> 1;
-            case "us", "µs" -> 1_000;
+            case "us", "µs", "μs" -> 1_000;
             case "ms" -> 1_000_000;
             case "s" -> SECOND;
             case "m" -> 60 * SECOND;

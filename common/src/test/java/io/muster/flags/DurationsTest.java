@@ -17,7 +17,7 @@ class DurationsTest {
     @CsvSource({
         "0s, PT0S",
         "7ns, PT0.000000007S",
-        "1us2µs, PT0.000003S",
+        "1us2µs4μs, PT0.000007S",
         "1500ms, PT1.5S",
         "1m0.5s, PT60.5S",
         "30s1h30s, PT61M",

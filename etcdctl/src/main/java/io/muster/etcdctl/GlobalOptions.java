@@ -59,7 +59,7 @@ record GlobalOptions(
     private static final Flag USERNAME = Flag.text("username", "user[:password]; prompts for the password if omitted")
             .withLetter("u");
     private static final Flag TIMEOUT =
-            Flag.duration("timeout", "1s", "connect timeout and response header timeout per endpoint");
+            Flag.duration("timeout", "1s", "connect timeout and response header timeout per endpoint; 0 for none");
     private static final Flag TOTAL_TIMEOUT =
             Flag.duration("total-timeout", "5s", "total timeout of a request across all endpoints");
 
@@ -100,7 +100,7 @@ record GlobalOptions(
                     !line.isSet(NO_SYNC),
                     line.isSet(DEBUG),
                     line.text(OUTPUT),
-                    line.duration(TIMEOUT),
+                    line.duration(line.duration(TIMEOUT).isZero() ? TOTAL_TIMEOUT : TIMEOUT),
                     line.duration(TOTAL_TIMEOUT),
                     credentials(optionOrVariable(line, USERNAME, env), terminal),
                     new TlsOptions(

@@ -31,6 +31,14 @@ class GlobalOptionsTest {
     }
 
     @Test
+    void aTimeoutOfZeroLeavesOnlyTheTotalTimeout() throws Exception {
+        for (String zero : List.of("0", "0s", "+0", "-1s")) {
+            GlobalOptions globals = globals(Map.of(), "--timeout", zero, "--total-timeout", "+7s");
+            assertEquals(Duration.ofSeconds(7), globals.timeout());
+        }
+    }
+
+    @Test
     void endpointsAreTakenFromTheFirstPlaceThatNamesAny() throws Exception {
         List<String> places = List.of("--endpoints", "ENDPOINTS", "--endpoint", "ENDPOINT", "--peers", "PEERS");
         for (int first = 0; first < places.size(); first++) {

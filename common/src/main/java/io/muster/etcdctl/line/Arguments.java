@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The flags and words of an etcdctl or locksmith command line, checked against a table of [Flag]s.
@@ -75,7 +76,15 @@ public final class Arguments {
     }
 
     public Duration duration(Flag flag) {
-        return Durations.parse(text(flag), Durations.GO_MAX).orElseThrow();
+        return parseDuration(text(flag)).orElseThrow();
+    }
+
+    /// Accepts all that Go does: a sign, and zero without a unit. A negative timeout means the same as zero.
+    private static Optional<Duration> parseDuration(String text) {
+        boolean negative = text.startsWith("-");
+        String unsigned = negative || text.startsWith("+") ? text.substring(1) : text;
+        Optional<Duration> parsed = Durations.parse(unsigned.equals("0") ? "0s" : unsigned, Durations.GO_MAX);
+        return negative && parsed.isPresent() ? Optional.of(Duration.ZERO) : parsed;
     }
 
     private Arguments read(List<Flag> flags, List<String> line, int lastWord, boolean keepUnknown) throws BadFlag {
@@ -129,8 +138,7 @@ public final class Arguments {
                     case TEXT, LIST -> null;
                     case SWITCH -> Booleans.parse(value).isPresent() ? null : "true or false";
                     case NUMBER -> isNumber(value) ? null : "a whole number";
-                    case DURATION ->
-                        Durations.parse(value, Durations.GO_MAX).isPresent() ? null : "a duration such as 5s or 500ms";
+                    case DURATION -> parseDuration(value).isPresent() ? null : "a duration such as 5s or 500ms";
                 };
         if (wanted != null) {
             String name = "-" + flag.name();
