@@ -27,7 +27,7 @@ final class Arguments {
     List<String> readLeading(List<Flag> flags, List<String> args) throws CommandFailure {
         FlagScanner scanner = new FlagScanner(args);
         while (scanner.next()) {
-            if (scanner.isOperand()) {
+            if (scanner.isOperand() || scanner.isTerminator()) {
                 return scanner.rest();
             }
             option(flags, scanner);

@@ -55,8 +55,9 @@ final class Dialer {
                     + "\" is not supported: use unix, http or https");
         }
         try {
-            // The zone of an IPv6 address is written with a bare percent sign.
-            Endpoint parsed = Endpoint.parse(url.replace("%", "%25"));
+            // An IPv6 address may lack its brackets, and its zone is written with a bare percent sign.
+            String bracketed = url.replaceFirst("://([^\\[/@]*:[^\\[/@]*:[^\\[/@]*)(:[0-9]+)(?=/|$)", "://[$1]$2");
+            Endpoint parsed = Endpoint.parse(bracketed.replace("%", "%25"));
             if (parsed.port() > 0 && !parsed.authority().endsWith(":")) {
                 return new Endpoint(url, parsed.secure(), parsed.host().replace("%25", "%"), parsed.port());
             }

@@ -13,7 +13,7 @@ final class Options {
     static final Flag ETCD_KEY_PREFIX =
             Flag.value("etcd-key-prefix", "/_coreos.com/fleet/", "prefix of fleet's keys in etcd");
     static final Flag API_TOKEN_FILE = Flag.value("api-token-file", "", "file with the API bearer token");
-    static final Flag REQUEST_TIMEOUT = Flag.value("request-timeout", "3", "request timeout in seconds");
+    static final Flag REQUEST_TIMEOUT = Flag.value("request-timeout", "3", "request timeout in seconds; 0 for a day");
     static final Flag CA_FILE = Flag.value("ca-file", "", "CA bundle that verifies the server certificate");
     static final Flag CERT_FILE = Flag.value("cert-file", "", "TLS client certificate");
     static final Flag KEY_FILE = Flag.value("key-file", "", "private key for --cert-file");

@@ -54,7 +54,10 @@ record Session(
         if (keyspace && endpoints.equals(Options.ENDPOINT.initial())) {
             endpoints = FleetKeyspace.ENDPOINTS;
         }
-        Duration timeout = Duration.ofMillis(Math.max(1, Math.round(line.decimal(Options.REQUEST_TIMEOUT) * 1000)));
+        double seconds = line.decimal(Options.REQUEST_TIMEOUT);
+        // In fleet, 0 disables the timeout.
+        Duration timeout =
+                seconds == 0 ? Duration.ofDays(1) : Duration.ofMillis(Math.max(1, Math.round(seconds * 1000)));
         List<Server> servers = new ArrayList<>();
         for (String url : endpoints.split(",", -1)) {
             servers.add(

@@ -130,9 +130,9 @@ class RemoteTest extends WithCluster {
         CommandLine line = run("--tunnel=gate:2222", "--endpoint=unix:///run/f.sock", "list-machines");
         assertEquals(new CommandLine(0, "MACHINE\tIP\tMETADATA\n", ""), line);
         assertEquals(line, run("--tunnel=gate", "--endpoint=http://[::1]:49153", "list-machines"));
-        assertEquals(
-                ssh + " -p 2222 -- gate fleetctl fd-forward /run/f.sock\n" + ssh + " -W [::1]:49153 -p 22 -- gate\n",
-                calls());
+        assertEquals(line, run("--tunnel=gate", "--endpoint=http://::1:49153", "list-machines"));
+        String forward = ssh + " -W [::1]:49153 -p 22 -- gate\n";
+        assertEquals(ssh + " -p 2222 -- gate fleetctl fd-forward /run/f.sock\n" + forward + forward, calls());
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -120,6 +121,18 @@ class UnitLifeTest extends WithCluster {
         CommandLine line = start.join();
         assertEquals(1, line.exitCode());
         assertTrue(line.err().startsWith("Error retrieving list of active machines from fleet API ("), line.err());
+    }
+
+    @Test
+    void aRequestTimeoutOfZeroWaitsForASlowResponse() throws IOException {
+        String file = file("a.service", SLEEPER);
+        cluster.keyspace.afterLook = () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        check(0, "Unit a.service inactive\n", "", "--request-timeout=0", "submit", file);
+    }
+
+    @Test
+    void twoDashesEndTheGlobalOptions() throws IOException {
+        check(0, "Unit a.service inactive\n", "", "--", "submit", file("a.service", SLEEPER));
     }
 
     @Test
