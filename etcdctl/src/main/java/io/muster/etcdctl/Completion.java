@@ -13,17 +13,23 @@ final class Completion {
     private static final String BASH = """
             # source <(etcdctl completion bash)
             _etcdctl() {
-                local line=${COMP_LINE:0:COMP_POINT} last=${COMP_WORDS[COMP_CWORD]} whole="" IFS=$' \\t\\n'
+                local line=${COMP_LINE:0:COMP_POINT} last=$2 whole="" found IFS=$' \\t\\n'
                 local -a typed
-                read -ra typed <<<"$line"
-                if [[ $line != *[[:space:]] ]]; then
+                # without -r, to remove the backslashes that earlier completions added
+                read -a typed <<<"$line"
+                read last <<<"$last"
+                if [[ $line != *[[:space:]] || $line == *\\\\[[:space:]] ]]; then
                     whole=${typed[${#typed[@]}-1]}
                     typed=("${typed[@]:0:${#typed[@]}-1}")
                 fi
-                IFS=$'\\n'
-                COMPREPLY=($(compgen -W "$(__etcdctl_candidates "$whole" "${typed[@]:1}")" -- "$whole"))
-                # of a word with a colon in it the shell replaces what is behind the colon
-                COMPREPLY=("${COMPREPLY[@]#"${whole%"$last"}"}")
+                COMPREPLY=()
+                # Key names are untrusted: compgen -W would expand them, and so would the command line without %q.
+                while IFS= read -r found; do
+                    [[ $found == "$whole"* ]] || continue
+                    # of a word with a colon in it the shell replaces what is behind the colon
+                    printf -v found %q "${found#"${whole%"$last"}"}"
+                    COMPREPLY+=("$found")
+                done < <(__etcdctl_candidates "$whole" "${typed[@]:1}")
                 [[ ${#COMPREPLY[@]} != 1 || ${COMPREPLY[0]} != */ ]] || compopt -o nospace 2>/dev/null
             }
             complete -o default -F _etcdctl etcdctl

@@ -1,6 +1,7 @@
 package io.muster.etcdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.testing.Prerequisites;
 import java.io.IOException;
@@ -30,11 +31,22 @@ class CompletionTest {
         "--no-s, --no-sync",
         "get /a, /app/ /apple",
         "-o json set /app/, /app/x",
+        "get /web/10.0.0.1:, 80",
         "member list /a, ''"
     })
     @Tag("integration")
     void bashCompletesVerbsOptionsAndKeys(String typed, String offered) throws Exception {
         assertEquals(offered, complete(typed.split(" ")));
+    }
+
+    @Test
+    @Tag("integration")
+    void keyNamesAreQuotedAndNeverExpanded() throws Exception {
+        String offered = complete("get", "/odd/");
+        assertFalse(Files.exists(directory.resolve("ran")));
+        assertEquals("/odd/\\$\\(touch\\ ran\\) /odd/\\`touch\\ ran\\` /odd/\\* /odd/a\\ b/", offered);
+        assertEquals("/odd/a\\ b/", complete("get", "/odd/a\\ "));
+        assertEquals("/odd/a\\ b/c", complete("get", "/odd/a\\ b/"));
     }
 
     @Test
@@ -51,20 +63,28 @@ class CompletionTest {
                 case "$*" in
                 *'ls -p /') printf '/app/\\n/apple\\n/b\\n' ;;
                 *'ls -p /app/') printf '/app/x\\n' ;;
+                *'ls -p /web/') printf '/web/10.0.0.1:80\\n' ;;
+                *'ls -p /odd/') printf '%s\\n' '/odd/$(touch ran)' '/odd/`touch ran`' '/odd/*' '/odd/a b/' ;;
+                *'ls -p /odd/a b/') printf '/odd/a b/c\\n' ;;
                 esac
                 """);
         assertEquals(true, etcdctl.toFile().setExecutable(true));
         CommandLine script =
                 CommandLine.run(Map.of("ETCDCTL_ENDPOINTS", "http://127.0.0.1:1"), "", List.of("completion", "bash"));
         assertEquals("", script.err());
-        Path test = Files.writeString(
-                directory.resolve("test.bash"),
-                script.out() + "COMP_WORDS=(etcdctl \"$@\")\nCOMP_CWORD=$#\n"
-                        + "COMP_LINE=\"etcdctl $*\"\nCOMP_POINT=${#COMP_LINE}\n_etcdctl\necho \"${COMPREPLY[*]}\"\n");
+        Path test = Files.writeString(directory.resolve("test.bash"), script.out() + """
+                COMP_LINE="etcdctl $*"
+                COMP_POINT=${#COMP_LINE}
+                word=${!#}
+                # bash passes only the text after the last colon
+                _etcdctl etcdctl "${word##*:}"
+                echo "${COMPREPLY[*]}"
+                """);
         Path program = Prerequisites.program("bash", "bash");
         List<String> line = new ArrayList<>(List.of(program.toString(), test.toString()));
         line.addAll(List.of(typed));
-        ProcessBuilder bash = new ProcessBuilder(line).redirectErrorStream(true);
+        ProcessBuilder bash =
+                new ProcessBuilder(line).directory(directory.toFile()).redirectErrorStream(true);
         bash.environment().merge("PATH", directory.toString(), (path, first) -> first + ":" + path);
         Process ran = bash.start();
         String document = new String(ran.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
