@@ -87,7 +87,9 @@ final class Presence implements AutoCloseable {
         HttpRequest renewal = request(new Command.Update(node.key(), false, "", ttl, true));
         try {
             while (!removed.isDone()) {
-                Thread.sleep(ttl.dividedBy(3));
+                // A failed renewal is retried soon: after another third of the TTL, the holder would have given up.
+                Duration untilDue = ttl.dividedBy(3).minus(age());
+                Thread.sleep(untilDue.isPositive() ? untilDue : ttl.dividedBy(20));
                 renew(renewal, cluster);
             }
         } catch (InterruptedException e) {

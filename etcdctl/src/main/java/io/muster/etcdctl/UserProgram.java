@@ -12,6 +12,15 @@ final class UserProgram {
 
     /// @param words program and arguments
     static Process start(List<String> words, Map<String, String> variables) throws CommandFailure {
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            if (variable.getValue().indexOf('\0') >= 0) {
+                throw new CommandFailure(
+                        ExitCode.BAD_ARGUMENTS,
+                        "exec: " + words.getFirst() + ": " + variable.getKey()
+                                + " would contain a NUL byte, which an environment variable cannot hold;"
+                                + " encode such values, for example with base64");
+            }
+        }
         ProcessBuilder program = new ProcessBuilder(words).inheritIO();
         giveBackLocale(program.environment());
         program.environment().putAll(variables);

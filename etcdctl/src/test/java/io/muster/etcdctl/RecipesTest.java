@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,19 @@ class RecipesTest {
         CommandLine ended = locked.get();
         assertEquals(4, ended.exitCode());
         assertTrue(ended.err().startsWith("lost the lock job, so the command is ended: "), ended.err());
+    }
+
+    @Test
+    @Tag("integration")
+    void aLockSurvivesAFailedRenewal() throws Exception {
+        String renewal = "PUT /v2/keys/locks/job/00000000000000000001";
+        member.answer(renewal, 503, "unavailable");
+        // The holder gives up 10 s after its last renewal.
+        CompletableFuture<CommandLine> locked = inBackground("lock", "--ttl", "15", "job", "sleep", "11");
+        Eventually.await("a failed renewal", () -> member.requests().stream().anyMatch(r -> r.startsWith(renewal)));
+        member.restore(renewal);
+
+        assertEquals(new CommandLine(0, "", ""), locked.get());
     }
 
     @Test
@@ -125,6 +139,16 @@ class RecipesTest {
 
         member.keys.set("/queues/jobs/x", "1");
         assertTrue(etcdctl("queue", "pop", "jobs").err().contains("/queues/jobs/x was not pushed"));
+    }
+
+    @Test
+    void aValueWithANulByteIsRefusedAndStaysInTheQueue() {
+        etcdctl("queue", "push", "jobs", "a\0b");
+
+        CommandLine refused = etcdctl("queue", "pop", "jobs", "true");
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.err().contains("ETCD_QUEUE_VALUE would contain a NUL byte"), refused.err());
+        assertEquals(new CommandLine(0, "a\0b\n", ""), etcdctl("queue", "pop", "jobs"));
     }
 
     private String say(String text) {

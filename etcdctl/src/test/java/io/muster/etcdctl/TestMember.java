@@ -70,6 +70,11 @@ public final class TestMember implements AutoCloseable {
         canned.put(methodAndPath, new Answered(status, body, headers));
     }
 
+    /// Lets the keyspace respond to a request again.
+    void restore(String methodAndPath) {
+        canned.remove(methodAndPath);
+    }
+
     /// Method, path, query and body of each request so far, with its user if there is one.
     public List<String> requests() {
         return requests;
