@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
 import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
@@ -85,15 +86,15 @@ final class EndPointChannel extends AbstractChannel {
     @Override
     protected void doWrite(ChannelOutboundBuffer out) {
         while (!writes && !out.isEmpty()) {
-            ByteBuffer[] buffers = out.nioBuffers(BUFFERS_AT_ONCE, WRITE_BYTES);
-            long bytes = out.nioBufferSize();
-            if (out.nioBufferCount() == 0) {
+            // Netty uses the array again
+            ByteBuffer[] buffers = Arrays.copyOf(out.nioBuffers(BUFFERS_AT_ONCE, WRITE_BYTES), out.nioBufferCount());
+            if (buffers.length == 0) {
                 out.removeBytes(0);
                 continue;
             }
             writes = true;
-            // Netty uses the array again
-            endPoint.write(new Written(out, bytes), Arrays.copyOf(buffers, out.nioBufferCount()));
+            // Not nioBufferSize(), which also counts the parts of a composite buffer that did not fit in the array.
+            endPoint.write(new Written(out, BufferUtil.remaining(buffers)), buffers);
         }
     }
 
