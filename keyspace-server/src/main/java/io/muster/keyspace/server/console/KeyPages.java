@@ -32,7 +32,11 @@ record KeyPages(MemberView member, Assets assets) {
         if (isDirectory && !search.isEmpty() && visitor.mayRead(key, true)) {
             return of(200, key, visitor, DirectoryPart.found(survey, key, search, fields), null, null, "");
         }
-        List<Event> events = isDirectory && !visitor.mayRead(key, true) ? List.of() : survey.changes(key);
+        // A deleted or replaced directory still has the history of its children. A parent's deletion shows no value.
+        List<Event> events = survey.changes(key).stream()
+                .filter(event -> key.isAtOrBelow(event.node().key())
+                        || visitor.mayRead(event.node().key(), false))
+                .toList();
         ChangeList changes = ChangeList.of(events, key, fields.get("changes").equals("all"));
         String latest = changes.isEmpty()
                 ? ""

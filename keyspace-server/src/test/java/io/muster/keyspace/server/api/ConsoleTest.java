@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.ManualClock;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,6 +15,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -201,6 +203,31 @@ class ConsoleTest {
                 .header("Authorization", "Basic " + root)
                 .DELETE());
         assertTrue(update(updates).contains("Guests cannot read /team"), "what was open shows nothing more");
+    }
+
+    @Test
+    void historyShowsOnlyKeysThatTheVisitorMayRead() throws Exception {
+        List<String> directories = List.of("/present", "/deleted", "/replaced");
+        for (String directory : directories) {
+            put("/v2/keys" + directory + "/db/password", "correct-horse");
+            put("/v2/keys" + directory + "/motd", "good-morning");
+        }
+        for (String directory : List.of("/deleted", "/replaced")) {
+            URI uri = server.uri("/v2/keys" + directory + "?recursive=true");
+            assertEquals(200, send(HttpRequest.newBuilder(uri).DELETE()).statusCode());
+        }
+        put("/v2/keys/replaced", "a-file");
+        json("/v2/auth/users/root", "{\"user\":\"root\",\"password\":\"roots\"}");
+        json("/v2/auth/roles/guest", """
+                {"role":"guest","permissions":{"kv":{"write":[],"read":
+                ["/present","/present/motd","/deleted","/deleted/motd","/replaced","/replaced/motd"]}}}""");
+        json("/v2/auth/enable", "");
+
+        for (String directory : directories) {
+            String page = get("/keys" + directory + "?changes=all").body();
+            assertTrue(page.contains("good-morning"), page);
+            assertFalse(page.contains("correct-horse") || page.contains("db/password"), page);
+        }
     }
 
     private static String update(Iterator<String> lines) {
