@@ -38,16 +38,17 @@ public final class MachineRemoval {
         }
         MachineConfig config = config();
         Set<Long> voters = member.voters();
-        List<MemberInfo> others = member.members().stream()
-                .filter(other -> other.id() != member.id() && voters.contains(other.id()))
+        List<MemberInfo> active = member.members().stream()
+                .filter(each -> voters.contains(each.id()))
                 .toList();
-        Optional<MemberInfo> silent = others.stream()
-                .filter(other -> member.isSilent(other.id(), config.patience()))
+        Optional<MemberInfo> silent = active.stream()
+                .filter(other -> other.id() != member.id() && member.isSilent(other.id(), config.patience()))
                 .findFirst();
         if (silent.isPresent()) {
             remove(silent.get(), "it was silent for more than " + config.removeDelay() + " s");
-        } else if (others.size() + 1 > config.activeSize()) {
-            remove(others.getLast(), "there are more than " + config.activeSize() + " members");
+        } else if (active.size() > config.activeSize()) {
+            // The highest ID, even the leader's own: during a leader change, both leaders must choose the same member.
+            remove(active.getLast(), "there are more than " + config.activeSize() + " members");
         }
     }
 

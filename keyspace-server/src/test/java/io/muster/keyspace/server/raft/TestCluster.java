@@ -1,10 +1,12 @@
 package io.muster.keyspace.server.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.keyspace.Command;
+import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
@@ -108,8 +110,12 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /// Starts members with a longer election timeout, for tests in which a busy machine must not change the leader.
-    static TestCluster startStable(Path root, int size) {
-        return started(new TestCluster(root, size, 10_000, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk()));
+    public static TestCluster startStable(Path root, int size) {
+        return startStable(root, size, 10_000);
+    }
+
+    static TestCluster startStable(Path root, int size, int snapshotCount) {
+        return started(new TestCluster(root, size, snapshotCount, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk()));
     }
 
     private static TestCluster started(TestCluster cluster) {
@@ -176,7 +182,9 @@ public final class TestCluster implements AutoCloseable {
 
     /// Changes the members by way of one.
     public MemberVerdict change(long via, MemberChange change) {
-        return ((MembershipOutcome) await(member(via).change(change))).verdict();
+        CommandOutcome outcome = await(member(via).change(change));
+        return assertInstanceOf(MembershipOutcome.class, outcome, outcome::toString)
+                .verdict();
     }
 
     public Path dataDir(long id) {
@@ -263,6 +271,17 @@ public final class TestCluster implements AutoCloseable {
             return reachable.contains(leader[0]) && member(leader[0]).status().role() == MemberRole.LEADER;
         });
         return leader[0];
+    }
+
+    /// Transfers leadership to a member and waits until it leads.
+    public void makeLeader(long id) {
+        eventually("member " + id + " to lead", () -> {
+            long leader = awaitLeader();
+            if (leader != id) {
+                await(member(leader).engine().handOver(each -> each == id));
+            }
+            return leader == id;
+        });
     }
 
     /// The id of some running member that does not lead.

@@ -11,6 +11,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A leader removes silent and supernumerary members, as that of etcd 0.4 did.
 @Tag("integration")
@@ -18,27 +20,36 @@ class MachineRemovalTest {
     @TempDir
     private Path root;
 
+    /// If the choice depended on the leader, an old and a new leader could each remove a member.
+    @ParameterizedTest
+    @ValueSource(longs = {1, 4})
+    void everyLeaderRemovesTheSameExcessMember(long leader) {
+        try (TestCluster cluster = start(4)) {
+            cluster.makeLeader(leader);
+            cluster.set(leader, "/_etcd/config", "{\"activeSize\":3,\"removeDelay\":600}");
+            eventually("three voters", () -> voters(cluster).size() == 3);
+            eventually("member 4 to learn of its removal", cluster.member(4).gone()::isDone);
+            cluster.stop(4);
+            assertEquals(
+                    Set.of(1L, 2L, 3L), cluster.member(cluster.awaitLeader()).voters());
+        }
+    }
+
     @Test
-    void aSilentMemberIsRemovedAndSoAreThoseTooMany() {
-        try (TestCluster cluster = TestCluster.start(root, 4)) {
-            for (long id : cluster.ids()) {
-                MachineRemoval.begin(cluster.member(id));
-            }
-            long leader = cluster.awaitLeader();
-            assertEquals(4, cluster.member(leader).voters().size());
-            cluster.set(leader, "/_etcd/config", "{\"activeSize\":3,\"removeDelay\":2}");
-            eventually("three", () -> voters(cluster).size() == 3);
-            for (long id : cluster.ids()) {
-                if (!voters(cluster).contains(id)) {
-                    eventually("the word", () -> cluster.member(id).gone().isDone());
-                    cluster.stop(id);
-                }
-            }
+    void aSilentMemberIsRemoved() {
+        try (TestCluster cluster = start(3)) {
+            cluster.set(cluster.awaitLeader(), "/_etcd/config", "{\"activeSize\":3,\"removeDelay\":4}");
             long silent = cluster.awaitFollower();
             cluster.isolate(silent);
-            eventually("two", () -> voters(cluster).size() == 2);
-            assertFalse(voters(cluster).contains(silent));
+            eventually("two voters", () -> voters(cluster).size() == 2);
+            assertFalse(cluster.member(cluster.awaitLeader()).voters().contains(silent));
         }
+    }
+
+    private TestCluster start(int size) {
+        TestCluster cluster = TestCluster.startStable(root, size);
+        cluster.ids().forEach(id -> MachineRemoval.begin(cluster.member(id)));
+        return cluster;
     }
 
     /// The voters as the leader knows them; none while there is no leader.
