@@ -22,7 +22,10 @@ record BackgroundRun(TargetSystem target, InstantSource clock, PrintWriter out) 
         String unit = report.backgroundUnit();
         // its own copy, because a run of another source replaces the boot report
         String file = "/run/muster/%s.json".formatted(unit);
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Path runtime = Path.of(System.getProperty("java.home"));
+        String classPath = absoluteClassPath();
+        // Beside the jars, not the runtime, which may be a JDK outside the distribution.
+        Path archive = Path.of(classPath.split(":", -1)[0]).resolveSibling("../cds/servers.jsa");
         try {
             commands().cancel(unit);
             target.disk().writeSecret(file, Bytes.of(report.json()));
@@ -30,13 +33,18 @@ record BackgroundRun(TargetSystem target, InstantSource clock, PrintWriter out) 
                     .launch(
                             unit,
                             List.of(
-                                    java,
+                                    runtime.resolve("bin/java").toString(),
+                                    // as in the launcher; the JVM ignores an archive that is missing
+                                    "-XX:SharedArchiveFile=" + archive.normalize(),
+                                    "-Xlog:aot=off",
+                                    "-Xlog:cds=off",
+                                    "--enable-native-access=ALL-UNNAMED",
                                     "-XX:+UseSerialGC",
                                     "-XX:TieredStopAtLevel=1",
                                     "-XX:-UsePerfData",
                                     "-Xms8m",
                                     "-cp",
-                                    absoluteClassPath(),
+                                    classPath,
                                     NodeAgent.class.getName(),
                                     "resume",
                                     "--workspace=" + target.workspace(),
