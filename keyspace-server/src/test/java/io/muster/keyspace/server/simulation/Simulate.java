@@ -1,11 +1,10 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.flags.FlagScanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -36,7 +35,7 @@ public final class Simulate {
     public static void main(String[] args) throws IOException, ReflectiveOperationException {
         Simulate asked = new Simulate();
         try {
-            asked.read(new ArrayDeque<>(List.of(args)));
+            asked.read(new FlagScanner(List.of(args)));
         } catch (IllegalArgumentException e) {
             System.err.println(e.getMessage());
             System.err.print(USAGE);
@@ -45,22 +44,25 @@ public final class Simulate {
         System.exit(asked.run() ? 0 : 1);
     }
 
-    private void read(Deque<String> words) {
-        while (!words.isEmpty()) {
-            String[] word = words.remove().split("=", 2);
-            String value = word.length == 2 ? word[1] : words.isEmpty() ? "" : words.remove();
+    private void read(FlagScanner scanner) {
+        while (scanner.next()) {
+            String flag = scanner.flag();
+            String value = scanner.value(false);
+            if (value == null) {
+                throw new IllegalArgumentException(flag + " needs a value");
+            }
             try {
-                switch (word[0]) {
+                switch (flag) {
                     case "--seed" -> seed = Long.parseLong(value);
                     case "--minutes" -> minutes = Double.parseDouble(value);
                     case "--members" -> members = Integer.parseInt(value);
                     case "--scenario" -> scenario = value;
                     case "--plant" -> planted = value;
                     case "--save" -> saveTo = value;
-                    default -> throw new IllegalArgumentException("unknown option " + word[0]);
+                    default -> throw new IllegalArgumentException("unknown option " + flag);
                 }
             } catch (NumberFormatException e) {
-                throw new IllegalArgumentException(word[0] + " needs a number, not \"" + value + "\"", e);
+                throw new IllegalArgumentException(flag + " needs a number, not \"" + value + "\"", e);
             }
         }
         if (members != 0 && (members < 1 || members > 7)) {

@@ -5,30 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Thousands of schedules, different ones in each run. `-Dsimulation.seconds=N` sets the length of the long search;
-/// `-Dsimulation.seed=S` repeats the schedules of a printed seed.
+/// Thousands of schedules from fixed seeds, so that a failure points to a change. `-Dsimulation.seconds=N` sets the
+/// length of the long search, and `-Dsimulation.seed=S` its first seed. `./muster simulate` explores random seeds.
 class SimulationTest {
     // Shared, so that the second search runs compiled code.
     private static final LoadedProgram PROGRAM = new LoadedProgram(List.of());
 
     @Test
     void shortSearchFindsNoViolation() throws ReflectiveOperationException {
-        search(Duration.ofSeconds(10));
+        search(1_000_000, Duration.ofSeconds(10));
     }
 
     @Test
     @Tag("integration")
     void longSearchFindsNoViolation() throws ReflectiveOperationException {
-        search(Duration.ofSeconds(Long.getLong("simulation.seconds", 50)));
+        search(Long.getLong("simulation.seed", 1), Duration.ofSeconds(Long.getLong("simulation.seconds", 50)));
     }
 
-    private static void search(Duration limit) throws ReflectiveOperationException {
-        long seed = Long.getLong("simulation.seed", ThreadLocalRandom.current().nextInt(1_000_000_000));
+    private static void search(long seed, Duration limit) throws ReflectiveOperationException {
         Consumer<String> out = line -> System.out.println("simulation: " + line);
         out.accept("seed " + seed);
 
