@@ -75,7 +75,7 @@ class BuildScriptsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"test --all=false", "test --system --integration"})
+    @ValueSource(strings = {"test --all=false", "test --system --integration", "test -Dit.test=LaunchersIT"})
     void ambiguousTierIsRefused(String job) {
         assertEquals(2, run("muster " + job).exitCode());
         assertFalse(Files.exists(directory.resolve("started")));
