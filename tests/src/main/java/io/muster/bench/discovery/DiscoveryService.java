@@ -27,6 +27,7 @@ record DiscoveryService(String name, ServerProcess process, V2Client client, Opt
         implements AutoCloseable {
     private static final Duration START_LIMIT = Duration.ofSeconds(30);
     private static final int ASKED_AT_ONCE = 64;
+    private static final int ORIGINAL_ATTEMPTS = 60;
 
     /// @param javaOptions the options of its JVM
     static DiscoveryService ours(Path directory, String javaOptions) {
@@ -106,6 +107,10 @@ record DiscoveryService(String name, ServerProcess process, V2Client client, Opt
     private String token() {
         try {
             V2Client.Reply url = client.get("/new?size=3");
+            // The original fails some requests under load, which must not abort the preparation of a measurement.
+            for (int i = 1; i < ORIGINAL_ATTEMPTS && !url.ok() && store.isPresent(); i++) {
+                url = client.get("/new?size=3");
+            }
             if (!url.ok()) {
                 throw new IllegalStateException(name + " created no token: " + url);
             }
