@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 class BootConvergenceIT extends OnSystemdMachines {
     private static final String USER_DATA = "/var/lib/coreos-install/user_data";
+    private static final String ETCDCTL = RebootCheck.ETCDCTL;
 
     @Test
     void orderAndOptionsHoldAtEveryBoot() {
@@ -39,8 +40,8 @@ class BootConvergenceIT extends OnSystemdMachines {
                             [Service]
                             ExecStartPre=+/bin/sh -c 'echo member >>/run/order; until test -e /srv/go; do sleep 0.2; done'
                 """
-                                + oneshot("writer", "After=etcd2.service", "etcdctl set /step writer >>/run/order")
-                                + oneshot("reader", "", "etcdctl get /step && echo reader >>/run/order") + """
+                                + oneshot("writer", "After=etcd2.service", ETCDCTL + " set /step writer >>/run/order")
+                                + oneshot("reader", "", ETCDCTL + " get /step && echo reader >>/run/order") + """
                     - name: app.service
                       command: start
                       enable: true
@@ -72,7 +73,7 @@ class BootConvergenceIT extends OnSystemdMachines {
         assertEquals("first\nmember\nwriter\nreader", machine.shell("cat /run/order"));
         assertEquals("MODE=configured", machine.shell("grep MODE /run/app.seen"));
         assertEquals(
-                "writer", machine.shell("etcdctl --endpoints http://%s:2379 get /step".formatted(machines.address(1))));
+                "writer", machine.shell(ETCDCTL + " --endpoints http://" + machines.address(1) + ":2379 get /step"));
     }
 
     @Test
@@ -91,7 +92,7 @@ class BootConvergenceIT extends OnSystemdMachines {
         machine.write(Map.of(
                 USER_DATA,
                 "#cloud-config\ncoreos:\n  units:\n"
-                        + oneshot("client", "Requires=etcd2.service\\nAfter=etcd2.service", "etcdctl ls")));
+                        + oneshot("client", "Requires=etcd2.service\\nAfter=etcd2.service", ETCDCTL + " ls")));
         machines.reboot(List.of(machine));
         assertStatus(machine, 0, "done       start client.service");
         assertTrue(machine.shell("journalctl -b -u muster-boot").contains("queued     start client.service"));

@@ -1,5 +1,6 @@
 package io.muster.dist;
 
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
@@ -40,7 +42,7 @@ final class Browser implements AutoCloseable {
     /// @param profile an empty directory
     static Browser start(Path profile) {
         ChromeOptions options = new ChromeOptions();
-        options.setBinary(Tool.require("chromium", "chromium").toFile());
+        options.setBinary(Prerequisites.program("chromium", "chromium").toFile());
         options.addArguments(
                 "--headless",
                 "--no-sandbox",
@@ -58,7 +60,7 @@ final class Browser implements AutoCloseable {
         options.setCapability(ChromeOptions.LOGGING_PREFS, logs);
         ChromeDriverService service = new ChromeDriverService.Builder()
                 .usingDriverExecutable(
-                        Tool.require("chromedriver", "chromium-driver").toFile())
+                        Prerequisites.program("chromedriver", "chromium-driver").toFile())
                 .usingAnyFreePort()
                 .build();
         return new Browser(new ChromeDriver(service, options));
@@ -197,6 +199,12 @@ final class Browser implements AutoCloseable {
             return element.getText();
         } catch (org.openqa.selenium.StaleElementReferenceException e) {
             return "";
+        } catch (WebDriverException e) {
+            // ChromeDriver's error for an element that becomes stale during the call (Selenium issue 15401).
+            if (String.valueOf(e.getMessage()).contains("does not belong to the document")) {
+                return "";
+            }
+            throw e;
         }
     }
 }

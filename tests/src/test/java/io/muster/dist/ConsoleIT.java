@@ -128,8 +128,10 @@ class ConsoleIT extends InBrowser {
         String before = browser.text("time");
         Eventually.await("the next second", Duration.ofMinutes(1), () -> !browser.text("time")
                 .equals(before));
-        client.put("/v2/keys/short?ttl=3", "x");
+        // The TTL starts once the page is open: a page for an expired key has status 404, which the browser mentions.
+        client.set("/short", "x");
         browser.open(url + "/keys/short");
+        client.put("/v2/keys/short?ttl=3", "x");
         browser.await(".lead", "Key not found.");
         browser.await(".changes", "expired");
     }
@@ -140,9 +142,12 @@ class ConsoleIT extends InBrowser {
         browser.scripts(false);
         browser.open(url + "/");
         browser.all("nav a").getLast().click();
+        browser.await("details[data-below='/keys/plain'] summary", "plain/");
         browser.find("details[data-below='/keys/plain'] summary").click();
         browser.find("details[data-below='/keys/plain'] a").click();
+        browser.await("h1", "plain");
         browser.all("#tree a").getFirst().click();
+        browser.await("h1", "bold");
 
         assertEquals("<script>document.title='pwned'</script>", browser.text("#text"));
         assertTrue(browser.title().startsWith("/plain/<b>bold"), browser.title());
@@ -161,6 +166,7 @@ class ConsoleIT extends InBrowser {
             browser.open(url + "/keys/team");
             browser.await("h1", "Guests cannot read /team");
             browser.all("nav a").getLast().click();
+            browser.await("h1", "Log in");
             logIn("ann", "wrong");
             browser.await("#error", "Invalid username or password.");
             browser.pictures(PICTURES, "log-in");
@@ -173,6 +179,7 @@ class ConsoleIT extends InBrowser {
             browser.await("h1", "ann cannot read /");
             browser.pictures(PICTURES, "refused");
             browser.find("nav button").click();
+            browser.await("nav a", "Log in");
             browser.open(url + "/keys/team");
             browser.await("h1", "Guests cannot read /team");
             // what is refused has status 403, which the browser mentions
@@ -190,7 +197,8 @@ class ConsoleIT extends InBrowser {
                 "/", "/keys", "/keys/fit", "/keys/fit/a-rather-long-name.of-some-host.rack-12.eu-central.example")) {
             browser.phone(false);
             browser.open(url + path);
-            browser.all("summary").forEach(WebElement::click);
+            // From the bottom: an opened directory loads its keys later, which moves everything below it.
+            browser.all("summary").reversed().forEach(WebElement::click);
             for (boolean dark : new boolean[] {false, true}) {
                 browser.dark(dark);
                 assertEquals("[]", browser.run(Accessibility.FAULTS), path + " dark=" + dark);

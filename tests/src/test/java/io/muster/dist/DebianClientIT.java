@@ -7,6 +7,7 @@ import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.testing.Eventually;
+import io.muster.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ class DebianClientIT {
     @BeforeAll
     void start(@TempDir Path folder) {
         directory = folder;
-        etcdctl = Tool.require("etcdctl", "etcd-client");
-        Tool.require("curl", "curl");
+        etcdctl = Prerequisites.program("etcdctl", "etcd-client");
+        Prerequisites.program("curl", "curl");
         List<String> program =
                 List.of(Image.current().program("keyspace-server").toString());
         cluster = StaticCluster.start(program, directory, 3);
@@ -61,11 +62,11 @@ class DebianClientIT {
             String key = "/debian/" + member;
             assertEquals("hello\n", ok(member, "set", key, "hello"));
             int next = (member + 1) % cluster.size();
-            Eventually.await("the key on member " + next, Duration.ofSeconds(5), () -> run(next, "get", key)
+            Eventually.await("the key on member " + next, Duration.ofMinutes(1), () -> run(next, "get", key)
                     .output()
                     .equals("hello\n"));
         }
-        assertEquals("/debian/0\n/debian/1\n/debian/2\n", ok(0, "ls", "--sort", "/debian"));
+        assertEquals("/debian/0\n/debian/1\n/debian/2\n", ok(0, "ls", "--quorum", "--sort", "/debian"));
     }
 
     @Test
@@ -73,18 +74,19 @@ class DebianClientIT {
         assertEquals("x\n", ok(0, "mk", "/once", "x"));
         assertTrue(failing(1, 4, "mk", "/once", "y").startsWith("Error:  105: Key already exists (/once)"));
         assertEquals("PrevNode.Value: x\n", ok(2, "rm", "/once"));
-        Eventually.await("the removal on member 0", Duration.ofSeconds(5), () -> run(0, "get", "/once")
+        Eventually.await("the removal on member 0", Duration.ofMinutes(1), () -> run(0, "get", "/once")
                 .errors()
                 .startsWith("Error:  100: Key not found (/once)"));
     }
 
     @Test
     void watchPrintsTheNextChange() {
-        List<String> command = new ArrayList<>(
-                List.of(etcdctl.toString(), "--endpoints", cluster.client(0).base(), "watch", "/watched"));
+        List<String> command = new ArrayList<>(List.of(etcdctl.toString(), "--endpoints", cluster.clientUrl(0)));
+        command.addAll(Tool.ETCDCTL_TIMEOUTS);
+        command.addAll(List.of("watch", "/watched"));
         try (ServerProcess watch = ServerProcess.start("watch", directory, API, command)) {
             // written again until seen: the watch tells nobody when it has begun
-            Eventually.await("the watch to print the change", Duration.ofSeconds(20), () -> {
+            Eventually.await("the watch to print the change", Duration.ofMinutes(1), () -> {
                 ok(1, "set", "/watched", "seen");
                 return watch.output().contains("seen");
             });

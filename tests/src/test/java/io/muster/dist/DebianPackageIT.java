@@ -69,7 +69,8 @@ class DebianPackageIT extends OnSystemdMachines {
         }
         assertEquals("active", machine.shell("systemctl is-active node-agent.service"));
         assertEquals("etcd", machine.shell("stat -c %U /var/lib/etcd2"));
-        assertEquals("3", machine.shell("cp /opt/muster/bin/etcdctl /tmp/copied && /tmp/copied get /booted"));
+        machine.shell("cp /opt/muster/bin/etcdctl /tmp/copied");
+        assertEquals("3", machine.shell("/tmp/copied --timeout=30s --total-timeout=60s get /booted"));
         machine.shell("systemctl start discovery-server.socket");
         awaitHealth("http://127.0.0.1:8087/health");
 

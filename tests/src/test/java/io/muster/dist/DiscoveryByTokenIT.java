@@ -8,6 +8,7 @@ import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -36,7 +37,7 @@ class DiscoveryByTokenIT {
     @BeforeAll
     void start(@TempDir Path folder) {
         directory = folder;
-        etcdctl = Tool.require("etcdctl", "etcd-client");
+        etcdctl = Prerequisites.program("etcdctl", "etcd-client");
         server = ServerProcess.start(
                 "discovery",
                 directory,

@@ -9,6 +9,7 @@ import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,7 +37,7 @@ class DiscoveryOnEitherIT {
 
     @Test
     void theOriginalOnOurKeyspaceBringsOurNodesTogether() throws Exception {
-        Path original = Tool.require("discovery.etcd.io", "etcd-discovery");
+        Path original = Prerequisites.program("discovery.etcd.io", "etcd-discovery");
         String address = "127.0.0.1:" + Ports.free(1);
         try (StaticCluster store = StaticCluster.start(OURS, directory, 1);
                 ServerProcess _ = ServerProcess.start(

@@ -117,7 +117,7 @@ class FleetIT extends OnSystemdMachines {
         assertTrue(status.contains("Active: active (running)"), status);
         assertTrue(status.contains("Hello World"), status);
         theOtherMachinesTellTheSameWithoutSsh(nodes, there);
-        assertEquals("Destroyed hello.service", fleetctl(first, "destroy hello.service"));
+        assertEquals("Destroyed hello.service", fleetctl(first, "destroy --block-attempts=60 hello.service"));
         first.await("the end of the unit", () -> activeState(there, "hello.service"), "inactive"::equals);
     }
 

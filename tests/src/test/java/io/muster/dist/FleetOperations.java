@@ -24,7 +24,9 @@ record FleetOperations(List<Container> nodes) {
     private static final String GLOBAL = "[X-Fleet]\nGlobal=true\n";
 
     void run() {
-        Concurrently.run(this::startFailsWithItsCause, this::rolloutHaltsAtFirstFailure);
+        // Not in parallel: a rollout's reloads delay the crash report that `start` expects within 2 seconds.
+        startFailsWithItsCause();
+        rolloutHaltsAtFirstFailure();
         write("slow", SLOW);
         write("side", SLEEP + "[Unit]\nBindsTo=slow.service\nAfter=slow.service\n[X-Fleet]\nMachineOf=slow.service\n");
         fleetctl("start slow side");
@@ -82,13 +84,14 @@ record FleetOperations(List<Container> nodes) {
 
     private void drainWaitsForSlowStop() {
         Container old = holdHost();
-        old.shell("systemd-run --unit=drain --remain-after-exit fleetctl drain $(cat /etc/machine-id)");
+        String drain = "fleetctl --request-timeout=20 drain $(cat /etc/machine-id)";
+        old.shell("systemd-run --unit=drain --remain-after-exit " + drain);
         old.await(
                 "journalctl -u drain", log -> log.contains("Waiting for unit slow.service: it is still deactivating"));
         old.shell("rm /run/hold");
         old.await("systemctl show -P SubState drain", "exited"::equals);
         assertMovedWithoutOverlap(old);
-        old.shell("fleetctl uncordon $(cat /etc/machine-id)");
+        old.shell("fleetctl --request-timeout=20 uncordon $(cat /etc/machine-id)");
     }
 
     private void stoppingFleetWaitsForSlowStop() {

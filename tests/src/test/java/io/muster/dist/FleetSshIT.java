@@ -16,6 +16,7 @@ import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -73,9 +74,9 @@ class FleetSshIT {
     void start(@TempDir Path folder) throws IOException {
         directory = folder;
         knownHosts = folder.resolve("known hosts");
-        Path sshd = Tool.require("sshd", "openssh-server");
-        Tool.require("ssh", "openssh-client");
-        Tool.require("systemd-socket-activate", "systemd");
+        Path sshd = Prerequisites.program("sshd", "openssh-server");
+        Prerequisites.program("ssh", "openssh-client");
+        Prerequisites.program("systemd-socket-activate", "systemd");
         Image image = Image.current();
         var member = List.of(image.program("keyspace-server").toString());
         StaticCluster cluster = StaticCluster.start(member, folder, 1);

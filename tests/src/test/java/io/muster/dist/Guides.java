@@ -7,6 +7,12 @@ import java.util.List;
 /// Types the introductory CoreOS guides as `core`, over SSH, on the first of three machines. Expected lines are literal
 /// or regular expressions.
 final class Guides {
+    /// The default timeouts of etcdctl (1 s) and fleetctl (3 s) are too short on a busy host.
+    private static final String TIMEOUTS =
+            "export FLEETCTL_REQUEST_TIMEOUT=20\netcdctl() { command " + RebootCheck.ETCDCTL + " \"$@\"; }\n";
+
+    private static final String PROLOGUE = "exec 2>&1\n" + TIMEOUTS;
+
     private final Container workstation;
     private final String ssh;
 
@@ -35,7 +41,7 @@ final class Guides {
                 etcdctl mk /testdir/testkey again
                 etcdctl rmdir /testdir
                 etcdctl update /testdir/testkey Hello
-                curl -sL http://127.0.0.1:4001/v2/keys/testdir/testkey
+                curl -sL 'http://127.0.0.1:4001/v2/keys/testdir/testkey?quorum=true'
                 etcdctl rm /testdir/testkey
                 etcdctl watch --recursive --after-index 1 /testdir
                 etcdctl mk --in-order /queue s1 && etcdctl ls --sort /queue
@@ -68,7 +74,7 @@ final class Guides {
                 Requires=etcd.service
                 After=etcd.service
                 [Service]
-                ExecStart=/bin/sh -c 'etcdctl get /greeting; exec sleep infinity'
+                ExecStart=/bin/sh -c 'etcdctl --timeout=30s --total-timeout=60s get /greeting; exec sleep infinity'
                 [X-Fleet]
                 Conflicts=greeter@*
                 END
@@ -79,21 +85,21 @@ final class Guides {
             await(remote.formatted("journal") + " | grep -c ': hello'", "1");
             type(remote.formatted("status") + " | grep -c 'active (running)'", "1");
         });
-        type("fleetctl destroy greeter@3", "Destroyed greeter@3.service");
+        type("fleetctl destroy --block-attempts=60 greeter@3", "Destroyed greeter@3.service");
     }
 
     void followLocksmith() {
         type("""
                 locksmithctl lock && locksmithctl status | grep Available
                 locksmithctl unlock && locksmithctl status | grep Available
-                etcdctl get /coreos.com/updateengine/rebootlock/semaphore""", """
+                etcdctl get --quorum /coreos.com/updateengine/rebootlock/semaphore""", """
                 Available: 0
                 Available: 1
                 \\{"semaphore":1,"max":1,"holders":.*""");
     }
 
     void checkAfterReboot() {
-        type("sudo -n etcdctl get /greeting", "hello");
+        await("sudo -n etcdctl get /greeting", "hello");
         await("fleetctl list-units | grep -c 'greeter.*running'", "2");
     }
 
@@ -106,7 +112,7 @@ final class Guides {
     }
 
     private String run(String commands) {
-        Command done = workstation.exec("ssh-agent", "sh", "-c", ssh + " \"$0\"", "exec 2>&1\n" + commands);
+        Command done = workstation.exec("ssh-agent", "sh", "-c", ssh + " \"$0\"", PROLOGUE + commands);
         return (done.output() + done.errors()).strip();
     }
 }

@@ -8,6 +8,7 @@ import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +48,7 @@ class MembershipIT {
 
     @BeforeEach
     void startFounders() {
-        etcdctl = Tool.require("etcdctl", "etcd-client");
+        etcdctl = Prerequisites.program("etcdctl", "etcd-client");
         List<String> founders = List.of("m0", "m1", "m2");
         String cluster =
                 founders.stream().map(name -> name + "=" + peerUrl(name)).collect(Collectors.joining(","));

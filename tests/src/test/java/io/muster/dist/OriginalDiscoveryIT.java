@@ -9,6 +9,7 @@ import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,7 @@ class OriginalDiscoveryIT {
 
     @Test
     void theOriginalServiceOnRealEtcdBringsThreeMembersTogether() throws IOException {
-        Path original = Tool.require("discovery.etcd.io", "etcd-discovery");
+        Path original = Prerequisites.program("discovery.etcd.io", "etcd-discovery");
         try (StaticCluster store = StaticCluster.start(Tool.requireEtcd().command(), directory, 1)) {
             String address = "127.0.0.1:" + Ports.free(1);
             processes.add(ServerProcess.start(

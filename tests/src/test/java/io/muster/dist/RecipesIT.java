@@ -10,6 +10,7 @@ import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,9 +39,12 @@ class RecipesIT {
     ///
     /// @param shown what it prints; `…` stands for anything
     private record Typed(String command, String shown) {
-        /// A command that goes on in the background needs a moment for its first output.
+        /// A command that goes on in the background needs a moment to start. Its first output, if any, ends the wait.
         String script(int number) {
-            return "echo '@@" + number + "'\n" + command + "\n" + (command.endsWith("&") ? "sleep 3\n" : "");
+            String marker = "'@@" + number + "'";
+            String untilOutput = "while [ \"$(tail -n 1 shown)\" = " + marker + " ]; do sleep 0.1; done\n";
+            String wait = shown.isEmpty() ? "sleep 3\n" : untilOutput;
+            return "echo " + marker + "\n" + command + "\n" + (command.endsWith("&") ? wait : "");
         }
 
         void assertShown(String output) {
@@ -51,7 +55,7 @@ class RecipesIT {
 
     @Test
     void everyRecipeWorksAsItStands() throws Exception {
-        Path nginx = Tool.require("nginx", "nginx-light");
+        Path nginx = Prerequisites.program("nginx", "nginx-light");
         int member = Ports.free(1);
         int front = Ports.free(1);
         HttpServer service = service();
@@ -68,8 +72,12 @@ class RecipesIT {
             V2Client client = new V2Client("http://127.0.0.1:" + member);
             Eventually.await("the member", LIMIT, () -> client.get("/health").ok());
             prepare(nginx, front);
+            wrapEtcdctl();
             try {
                 List<Typed> typed = typed(Map.of(
+                        // nginx connects to this example address
+                        "10.0.0.2",
+                        "127.0.0.2",
                         ":2379",
                         ":" + member,
                         ":8000",
@@ -127,6 +135,15 @@ class RecipesIT {
         assertTrue(program.toFile().setExecutable(true));
         Command started = Command.run(directory, program.toString());
         assertEquals(0, started.exitCode(), started.errors());
+    }
+
+    /// Puts an etcdctl with timeouts for a busy host first on the recipes' PATH.
+    private void wrapEtcdctl() throws IOException {
+        Path etcdctl = Image.current().program("etcdctl");
+        String timeouts = String.join(" ", Tool.ETCDCTL_TIMEOUTS);
+        Path wrapper = directory.resolve("bin/etcdctl");
+        Files.writeString(wrapper, "#!/bin/sh\nexec '%s' %s \"$@\"\n".formatted(etcdctl, timeouts));
+        assertTrue(wrapper.toFile().setExecutable(true));
     }
 
     private List<Typed> typed(Map<String, String> ports) throws IOException {

@@ -95,7 +95,12 @@ class SystemdClusterIT extends OnSystemdMachines {
 
         Concurrently.forEach(members, SystemdClusterIT::onlyNamedFilesDifferFromTheImage);
         guides.followEtcd();
-        Concurrently.run(guides::followFleet, guides::followLocksmith);
+        // After a boot, locksmithd retries until it has released this machine's lock, even one taken by hand.
+        first.shell("systemctl stop locksmithd");
+        // Not in parallel: locksmithctl's timeout of 2 seconds is fixed, and fleet's guide starts many JVMs at once.
+        guides.followLocksmith();
+        first.shell("systemctl start locksmithd");
+        guides.followFleet();
 
         // After the guides, because the status stays open for 30 seconds after the members' failed starts.
         RebootCheck.awaitCluster(members);

@@ -8,6 +8,7 @@ import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ class SystemdSocketIT {
     /// The server behind sockets that systemd listens on, and starts it for.
     private ServerProcess activated(List<String> sockets, List<String> options) throws IOException {
         List<String> command = new ArrayList<>();
-        command.add(Tool.require("systemd-socket-activate", "systemd").toString());
+        command.add(Prerequisites.program("systemd-socket-activate", "systemd").toString());
         command.addAll(sockets);
         command.add(Image.current().program("discovery-server").toString());
         command.addAll(options);

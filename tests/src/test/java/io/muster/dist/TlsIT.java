@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.dist.SecuredCluster.Client;
 import io.muster.testing.Eventually;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Socket;
@@ -69,7 +70,7 @@ class TlsIT {
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
         directory = folder;
-        Tool.require("curl", "curl");
+        Prerequisites.program("curl", "curl");
         cluster = SecuredCluster.start(folder);
         alice = cluster.known("alice");
     }
@@ -99,9 +100,10 @@ class TlsIT {
 
     @Test
     void etcdctlIsLetInWithAGoodCertificateOnly() {
-        Tool.require("etcdctl", "etcd-client");
+        Prerequisites.program("etcdctl", "etcd-client");
         assertEquals("hello\n", etcdctl(alice, "set", "/etcdctl", "hello").output());
-        assertEquals("hello\n", etcdctl(alice, "get", "/etcdctl").output());
+        Command get = etcdctl(alice, "get", "--quorum", "/etcdctl");
+        assertEquals("hello\n", get.output(), get.errors());
         Command members = etcdctl(alice, "member", "list");
         assertEquals(SecuredCluster.SIZE, members.output().lines().count(), members.output());
         assertTrue(etcdctl(alice, "cluster-health").output().endsWith("cluster is healthy\n"));

@@ -3,6 +3,7 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.bench.Ballast;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,11 +28,7 @@ final class Tmpfs implements AutoCloseable {
         }
         Command mount =
                 Command.run(folder, "mount", "-t", "tmpfs", "-o", "size=" + size, "muster-test", folder.toString());
-        if (mount.exitCode() != 0) {
-            Tool.leaveOut(
-                    "left out: no file system can be mounted here (it takes root, and a container may forbid it): "
-                            + mount.errors().strip());
-        }
+        Prerequisites.require(mount.exitCode() == 0, "cannot mount a tmpfs (needs root): " + mount.errors());
         return new Tmpfs(folder);
     }
 

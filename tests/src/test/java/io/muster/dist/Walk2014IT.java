@@ -7,6 +7,7 @@ import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,11 +38,10 @@ class Walk2014IT {
 
     @Test
     void theGuidesOf2014Work() throws IOException {
-        Tool.require("curl", "curl");
+        Prerequisites.program("curl", "curl");
         Stream.of(CLIENT_PORTS, PEER_PORTS)
                 .flatMap(List::stream)
-                .filter(port -> !Ports.isFree(port))
-                .forEach(port -> Tool.leaveOut("left out: somebody listens on port " + port));
+                .forEach(port -> Prerequisites.require(Ports.isFree(port), "port " + port + " is in use"));
         int port = Ports.free(2);
         String registry = "http://127.0.0.1:" + port + "/v2/keys/_etcd/registry/walk";
         machines.add(ServerProcess.start(

@@ -128,7 +128,7 @@ class MemberFaultTest {
 
     @Test
     void followersThatWereRestartedElectALeaderWhenTheirsIsGone() {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             for (long id : cluster.ids()) {
                 if (id != leader) {

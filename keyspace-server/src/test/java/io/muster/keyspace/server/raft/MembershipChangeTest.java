@@ -161,15 +161,19 @@ class MembershipChangeTest {
 
     @Test
     void addressesTravelThroughTheLogAndStay() {
-        try (TestCluster cluster = TestCluster.start(root, 3, 5)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3, 5)) {
             long leader = cluster.awaitLeader();
             // Nobody finds the one that moves there: a leader would be lost.
             long moved = leader % 3 + 1;
             long third = moved % 3 + 1;
             List<String> urls = List.of("http://127.0.0.1:1", "http://127.0.0.1:2");
             assertEquals(MemberVerdict.DONE, cluster.change(leader, new MemberChange.Move(moved, urls)));
+            // A member that catches up from a snapshot does not learn the outcome of its own change. From here on,
+            // every quorum includes the third member, so it cannot fall behind.
+            eventually("the new address", () -> urls.equals(peerUrls(cluster, third, moved)));
+            write(cluster, third, 0, 1);
             assertEquals(MemberVerdict.PEER_URL_TAKEN, cluster.change(third, new MemberChange.Move(leader, urls)));
-            write(cluster, third, 0, 10);
+            write(cluster, third, 1, 10);
             for (long id : cluster.ids()) {
                 eventually("the new address", () -> urls.equals(peerUrls(cluster, id, moved)));
                 cluster.stop(id);
