@@ -80,6 +80,9 @@ class MembershipIT {
         assertTrue(acknowledged.size() > 100, acknowledged.size() + " writes");
         for (String url : urls) {
             V2Client client = new V2Client(url);
+            // After a quorum read, this member has applied every acknowledged write.
+            Eventually.await("a quorum read on " + url, LIMIT, () -> client.get("/v2/keys/?quorum=true")
+                    .ok());
             for (int i : acknowledged) {
                 assertEquals(
                         "v" + i,
@@ -103,11 +106,11 @@ class MembershipIT {
         start(name, told.group(1), "existing");
         awaitHealthy(name);
         // it counts soon, but not at once: only then may another one go
-        Eventually.await(name + " to be known", LIMIT, () -> id(name, via).length() > 0);
+        awaitId(name, via);
     }
 
     private void remove(String name, String via) {
-        etcdctl(via, "member", "remove", id(name, via));
+        etcdctl(via, "member", "remove", awaitId(name, via));
         ServerProcess removed = running.remove(name);
         urls.remove(clientUrl(name));
         assertEquals(0, removed.exitCode(LIMIT), removed.output());
@@ -118,7 +121,7 @@ class MembershipIT {
 
     /// Gives a member another peer address, as the runbook says: first tell the cluster, then restart it there.
     private void move(String name, String place, String via) {
-        etcdctl(via, "member", "update", id(name, via), peerUrl(place));
+        etcdctl(via, "member", "update", awaitId(name, via), peerUrl(place));
         ServerProcess before = running.remove(name);
         before.stop();
         running.put(
@@ -138,6 +141,12 @@ class MembershipIT {
                 // that member has just gone
             }
         }
+    }
+
+    /// Each member lists its own state, so one may not know a name yet that another already lists.
+    private String awaitId(String name, String via) {
+        Eventually.await(via + " to list " + name, LIMIT, () -> !id(name, via).isEmpty());
+        return id(name, via);
     }
 
     private String id(String name, String via) {
