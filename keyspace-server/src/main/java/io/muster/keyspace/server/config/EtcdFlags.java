@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// All flags of the server, in the order of `--help`. They are those of etcd 2.3.8, including the ones kept
-/// from 0.4, those that 3.4 needs to serve this API, and those of 3.6 for discovery.
+/// All flags of the server, in the order of `--help`. They are those of etcd 2.3 to 3.6, including the ones kept
+/// from 0.4, and Muster's own. Variables and the keys of a configuration file derive from this table.
 public final class EtcdFlags {
     private static final Kind TEXT = new Kind.Text();
     private static final Kind SWITCH = new Kind.Switch();
@@ -20,7 +20,15 @@ public final class EtcdFlags {
     private static final String PEERS_REMEDY = "name the founders with --initial-cluster, or use --compat=0.4";
 
     static final List<Flag> ALL = Stream.of(
-                    member(), clustering(), discovery(), proxy(), security(), logging(), others(), bygone())
+                    member(),
+                    clustering(),
+                    discovery(),
+                    proxy(),
+                    security(),
+                    logging(),
+                    others(),
+                    bygone(),
+                    Etcd3Flags.all())
             .flatMap(List::stream)
             .toList();
 

@@ -32,7 +32,12 @@ final class Usage {
         String preset = flag.preset().isEmpty() ? "" : " '" + flag.preset() + "'";
         // These say so themselves.
         boolean tells = flag.kind() instanceof Flag.Kind.Bygone;
-        String idle = flag.use() == Flag.Use.WITHOUT_EFFECT && !tells ? " (no effect)" : "";
-        return "  --" + flag.name() + preset + "\n        " + flag.about() + idle + "\n";
+        String about =
+                switch (flag.use()) {
+                    case OBEYED -> flag.about();
+                    case WITHOUT_EFFECT -> flag.about() + (tells ? "" : " (no effect)");
+                    case REFUSED -> "other values are refused: " + flag.about();
+                };
+        return "  --" + flag.name() + preset + "\n        " + about + "\n";
     }
 }
