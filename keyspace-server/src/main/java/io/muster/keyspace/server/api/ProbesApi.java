@@ -16,8 +16,8 @@ final class ProbesApi {
 
     private final QuorumProbe quorum;
 
-    /// What is checked, under etcd's names. A member stops when its data are damaged, and reads its own copy as long as
-    /// it answers at all, so the first two pass.
+    /// What is checked, under etcd's names. A member stops when its data are damaged, so the first always passes.
+    /// The second is the check with which etcd detects a deadlock.
     private enum Check {
         DATA_CORRUPTION,
         SERIALIZABLE_READ,
@@ -80,7 +80,8 @@ final class ProbesApi {
 
     private CompletableFuture<String> fault(Check check) {
         return switch (check) {
-            case DATA_CORRUPTION, SERIALIZABLE_READ -> CompletableFuture.completedFuture("");
+            case DATA_CORRUPTION -> CompletableFuture.completedFuture("");
+            case SERIALIZABLE_READ -> CompletableFuture.completedFuture(quorum.hang());
             case LINEARIZABLE_READ ->
                 quorum.hasLeader()
                         ? quorum.agrees().thenApply(agreed -> agreed ? "" : "the members do not agree in time")

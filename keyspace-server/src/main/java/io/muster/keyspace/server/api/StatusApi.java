@@ -45,8 +45,9 @@ final class StatusApi {
     // The space and the quotes are etcd's, and only the unhealthy response ends with a newline. etcd gives no
     // reasons.
     private void answerHealth(Context context, boolean agreed) {
-        String reason = member.disk().trouble();
-        boolean healthy = agreed && member.disk().refusal() == null;
+        String hang = quorum.hang();
+        String reason = hang.isEmpty() ? member.disk().trouble() : hang;
+        boolean healthy = agreed && hang.isEmpty() && member.disk().refusal() == null;
         if (!reason.isEmpty()) {
             Map<String, String> health = new LinkedHashMap<>();
             health.put("health", Boolean.toString(healthy));
