@@ -10,6 +10,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.raft.WrittenState;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,12 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         }
     }
 
+    /// The refusal of a directory that holds both a member and a proxy.
+    static StartFailure bothKinds(Path dataDir) {
+        return new StartFailure("invalid datadir. Both member and proxy directories exist in " + dataDir
+                + "; choose another with --data-dir, or remove the directory of the unwanted kind");
+    }
+
     private static boolean isProxy(ServerConfig config, Logger log) throws StartFailure {
         boolean member;
         try {
@@ -88,8 +95,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         }
         boolean proxy = ClusterFile.isProxy(config.dataDir());
         if (member && proxy) {
-            throw new StartFailure("invalid datadir. Both member and proxy directories exist in " + config.dataDir()
-                    + "; choose another with --data-dir, or remove the directory of the unwanted kind");
+            throw bothKinds(config.dataDir());
         }
         boolean asked = config.mode() == ServerMode.PROXY;
         if (member || proxy) {

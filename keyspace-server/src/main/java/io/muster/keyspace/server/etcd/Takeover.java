@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,26 +64,76 @@ public final class Takeover {
     /// @throws UnusableDataDir when that is impossible, with a line for the user; nothing has then changed
     public static Optional<WrittenState> prepare(DataSettings data, String name, boolean forceNewCluster) {
         Path dataDir = data.dataDir();
-        try {
-            Optional<String> origin = TakenOverDir.origin(dataDir);
-            if (origin.isEmpty() && DataDir.isOurs(dataDir)) {
+        return explained(dataDir, () -> {
+            Optional<EtcdDirectory> found = find(data);
+            if (found.isPresent() && found.get().isInUse()) {
+                throw inUse(dataDir);
+            }
+            if (isDone(data, found)) {
+                Optional<EtcdOrigin> origin = EtcdOrigin.of(data);
+                if (origin.isPresent() && TakenOverDir.source(dataDir).isEmpty()) {
+                    TakenOverDir.saveSource(dataDir, origin.get().toText());
+                }
                 return Optional.empty();
             }
-            Optional<EtcdDirectory> found = EtcdDirectory.find(dataDir, data.walDir(), origin.isPresent());
             if (found.isEmpty()) {
                 return Optional.empty();
             }
-            EtcdDirectory directory = found.get();
-            if (directory.isInUse()) {
-                throw inUse(dataDir);
-            }
-            if (origin.isPresent()) {
-                LogMark.check(dataDir, origin.get(), directory);
+            LOG.info("data directory {} was written by another etcd; reading it", dataDir);
+            Takeover takeover = new Takeover(dataDir, EtcdState.read(found.get(), Instant.now(), false));
+            return Optional.of(takeover.write(data, name, forceNewCluster));
+        });
+    }
+
+    /// What [#prepare] would do, without writing or locking anything. etcd may be running.
+    ///
+    /// @return empty when there is nothing to take over
+    /// @throws UnusableDataDir when it would fail
+    public static Optional<String> preview(
+            DataSettings data, String name, boolean forceNewCluster, Consumer<String> warnings) {
+        Path dataDir = data.dataDir();
+        return explained(dataDir, () -> {
+            Optional<EtcdDirectory> found = find(data);
+            if (isDone(data, found) || found.isEmpty()) {
                 return Optional.empty();
             }
-            LOG.info("data directory {} was written by another etcd; reading it", dataDir);
-            Takeover takeover = new Takeover(dataDir, EtcdState.read(directory, Instant.now(), false));
-            return Optional.of(takeover.write(data, name, forceNewCluster));
+            TakenOverDir.checkIsFree(dataDir);
+            Takeover takeover = new Takeover(dataDir, EtcdState.read(found.get(), Instant.now(), true));
+            MemberIdentity identity = takeover.identity(name, forceNewCluster);
+            if (takeover.state.replay().v3Requests() > 0) {
+                warnings.accept("the v3 keys in " + dataDir + " are not migrated");
+            }
+            return Optional.of("take over member %x of etcd %s, with %d v2 keys"
+                    .formatted(
+                            identity.memberId(),
+                            takeover.origin().versionText(),
+                            takeover.state.image().root().size()));
+        });
+    }
+
+    private static Optional<EtcdDirectory> find(DataSettings data) throws IOException {
+        boolean isTakenOver = TakenOverDir.origin(data.dataDir()).isPresent();
+        return !isTakenOver && DataDir.isOurs(data.dataDir())
+                ? Optional.empty()
+                : EtcdDirectory.find(data.dataDir(), data.walDir(), isTakenOver);
+    }
+
+    // Also fails when etcd has written since.
+    private static boolean isDone(DataSettings data, Optional<EtcdDirectory> found) throws IOException {
+        Optional<String> mark = TakenOverDir.origin(data.dataDir());
+        if (mark.isPresent() && found.isPresent()) {
+            LogMark.check(data.dataDir(), mark.get(), found.get());
+        }
+        return mark.isPresent();
+    }
+
+    private interface Step<T> {
+        T run() throws IOException;
+    }
+
+    private static <T> T explained(Path dataDir, Step<T> step) {
+        try {
+            return step.run();
         } catch (AccessDeniedException e) {
             throw refused(dataDir, Reason.of(e) + "; start this server as the user of the old etcd", e);
         } catch (IOException | UncheckedIOException e) {
@@ -92,17 +143,18 @@ public final class Takeover {
         }
     }
 
-    /// Writes our files.
-    ///
-    /// @return the state in them
-    /// @throws UnusableDataDir when that is impossible, also because the original runs again
-    WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
+    private EtcdOrigin origin() {
+        return new EtcdOrigin(state.replay().version());
+    }
+
+    /// @throws UnusableDataDir when the member cannot be taken over
+    private MemberIdentity identity(String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
         if (state.replay().version() >= 306) {
             throw refused("it was written by etcd 3.6 or later, which have no v2 API");
         }
         ClusterMembers members = state.image().members();
-        SnapshotMeta.Group group = state.replay().group().asOf(log.committed());
+        List<Long> voters = state.replay().group().asOf(log.committed()).voters();
         List<MemberInfo> present = new ArrayList<>(members.present().values());
         if (members.removed().contains(log.memberId())) {
             throw refused("its member " + Long.toHexString(log.memberId()) + " was removed from the cluster");
@@ -112,17 +164,29 @@ public final class Takeover {
                 throw refused("its cluster does not know its member, as in a backup; start it once with"
                         + " --force-new-cluster");
             }
-            List<Long> alone = List.of(log.memberId());
-            group = new SnapshotMeta.Group(0, alone, alone);
+            voters = List.of(log.memberId());
             present = List.of(new MemberInfo(log.memberId(), name, noAddress(), List.of()));
         }
         if (log.committed() == 0) {
             throw refused("its member has not received anything from its cluster yet; remove the directory");
         }
-        MemberIdentity identity = new MemberIdentity(log.clusterId(), log.memberId(), present, group.voters(), true);
+        return new MemberIdentity(log.clusterId(), log.memberId(), present, voters, true);
+    }
+
+    /// Writes our files.
+    ///
+    /// @return the state in them
+    /// @throws UnusableDataDir when that is impossible, also because the original runs again
+    WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
+        EtcdLog log = state.log();
+        MemberIdentity identity = identity(name, forceNewCluster);
+        SnapshotMeta.Group group =
+                state.image().members().member(log.memberId()).isPresent()
+                        ? state.replay().group().asOf(log.committed())
+                        : new SnapshotMeta.Group(0, identity.founders(), identity.founders());
         SnapshotMeta meta = state.meta(group);
         LogRecord.Vote vote = new LogRecord.Vote(log.term(), log.votedFor());
-        TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), (to, walDir) -> {
+        TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), origin().toText(), (to, walDir) -> {
             StoredState.write(to, walDir, identity, meta, image, vote, rest);
             if (EtcdDirectory.find(dataDir, data.walDir(), false).orElseThrow().isInUse()) {
                 throw inUse(dataDir);

@@ -88,6 +88,22 @@ public final class V04Takeover {
         }
     }
 
+    /// What [#perform] would do, without writing anything.
+    ///
+    /// @throws UnusableDataDir when it would fail
+    public static String preview(Path dataDir, String name) {
+        try {
+            V04Directory directory = V04Directory.find(dataDir).orElseThrow();
+            directory.checkIsWhole();
+            V04State state = V04State.read(directory, Instant.now());
+            MemberInfo self = new V04Takeover(dataDir, state).self(name);
+            return "take over machine " + self.name() + " of etcd 0.4, with "
+                    + state.latest().root().size() + " keys";
+        } catch (IOException | UncheckedIOException e) {
+            throw new UnusableDataDir("cannot take over data directory " + dataDir + ": " + Reason.of(e), e);
+        }
+    }
+
     private WrittenState write(DataSettings data, String name, String mark) throws IOException {
         MemberInfo self = self(name);
         StoreImage image = state.image();
@@ -111,6 +127,7 @@ public final class V04Takeover {
                 dataDir,
                 data.walDir(),
                 mark,
+                EtcdOrigin.V04.toText(),
                 (to, walDir) -> StoredState.write(to, walDir, identity, meta, image, vote, state.rest()));
         LOG.info(
                 "took over {} of etcd 0.4, with {} keys at index {}; its files stay as they were, so to go back, stop this"

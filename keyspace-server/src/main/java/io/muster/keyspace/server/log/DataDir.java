@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 /// member/checksums  of all files, until the first start from a restored backup
 /// member/condemned  the reason why no member may start from this directory
 /// member/lacking    present while the log lacks entries that the other members had
+/// member/starting   present until the first log file exists
+/// member/wal-dir    the directory of the log, if it is kept elsewhere
 /// member/wal/       the write-ahead log, unless it is kept elsewhere
 /// member/snap/      snapshots of the keyspace
 /// ```
@@ -46,14 +48,14 @@ public final class DataDir implements MemberFiles {
     private final Path path;
     private final Path member;
     private final MemberIdentity identity;
-    private final Path wal;
+    private final @Nullable Path walDir;
     private final FileChannel lock;
 
-    private DataDir(Path path, Path member, MemberIdentity identity, Path wal, FileChannel lock) {
+    private DataDir(Path path, Path member, MemberIdentity identity, @Nullable Path walDir, FileChannel lock) {
         this.path = path;
         this.member = member;
         this.identity = identity;
-        this.wal = wal;
+        this.walDir = walDir;
         this.lock = lock;
     }
 
@@ -81,6 +83,38 @@ public final class DataDir implements MemberFiles {
         return Optional.empty();
     }
 
+    /// Fails where [#open] would, as far as that can be told without writing or locking anything.
+    ///
+    /// @param walDir the directory of the log; null for a place below `dataDir`
+    /// @throws UnusableDataDir with the reason
+    public static void check(Path dataDir, @Nullable Path walDir) {
+        Path home = TakenOverDir.home(dataDir);
+        Path log = home.equals(dataDir) ? walDir : TakenOverDir.log(walDir);
+        Path member = MemberDir.in(home);
+        try {
+            for (Path directory : List.of(home, member.resolve("snap"), log != null ? log : member.resolve("wal"))) {
+                // etcd's own files are only read
+                if (!directory.startsWith(member) || !MemberDir.isForeign(home)) {
+                    Directories.checkWritable(directory);
+                }
+            }
+            checkMember(home, log);
+            DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot use data directory " + dataDir + ": " + Reason.of(e), e);
+        }
+    }
+
+    private static void checkMember(Path home, @Nullable Path walDir) throws IOException {
+        Path condemned = MemberDir.find(home, CONDEMNED);
+        if (Files.exists(condemned)) {
+            throw condemned(home, Files.readString(condemned).strip());
+        }
+        if (MemberDir.identity(home).isPresent()) {
+            LogLocation.check(home, walDir);
+        }
+    }
+
     /// Opens the directory for the member that `wanted` names, and creates it if necessary. An existing
     /// directory keeps its founding members and ignores those in `wanted`.
     ///
@@ -98,10 +132,7 @@ public final class DataDir implements MemberFiles {
         Optional<MemberIdentity> present = inspect(dataDir);
         present.ifPresent(found -> checkSame(dataDir, found, wanted));
         try {
-            Path condemned = MemberDir.find(dataDir, CONDEMNED);
-            if (Files.exists(condemned)) {
-                throw condemned(dataDir, Files.readString(condemned).strip());
-            }
+            checkMember(dataDir, walDir);
             FilePermissions.makeDirectory(dataDir);
             FileChannel lock = lock(dataDir);
             try {
@@ -117,12 +148,15 @@ public final class DataDir implements MemberFiles {
                 FilePermissions.makeDirectoryWithin(member, member.resolve("snap"));
                 FilePermissions.warning(dataDir).ifPresent(LOG::warn);
                 DirectoryChecksums.check(member, wal);
+                if (present.isEmpty()) {
+                    LogLocation.markNew(member);
+                }
                 if (present.isEmpty() || (wasOutside && !member.equals(dataDir))) {
                     writeIdentity(member, present.orElse(wanted));
                 } else if (!present.get().members().equals(wanted.members())) {
                     LOG.info("data directory {} has its own list of members; the initial cluster is ignored", dataDir);
                 }
-                return new DataDir(dataDir, member, present.orElse(wanted), wal, lock);
+                return new DataDir(dataDir, member, present.orElse(wanted), walDir, lock);
             } catch (IOException | UnusableDataDir e) {
                 lock.close();
                 throw e;
@@ -176,8 +210,13 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
+    public void logOpened() throws IOException {
+        LogLocation.save(member, walDir);
+    }
+
+    @Override
     public Path wal() {
-        return wal;
+        return walDir != null ? walDir : member.resolve("wal");
     }
 
     @Override

@@ -47,6 +47,9 @@ public interface MemberFiles extends AutoCloseable {
     /// Returns once the identity is durable. The process that saved it may have been killed before that.
     void force() throws IOException;
 
+    /// Saves that the log exists, so that no later start mistakes a missing log for a new one.
+    void logOpened() throws IOException;
+
     @Override
     void close();
 }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class TakenOverDir {
     private static final String NAME = "muster";
     private static final String ORIGIN = "origin";
+    private static final String SOURCE = "source";
 
     private TakenOverDir() {}
 
@@ -41,18 +42,34 @@ public final class TakenOverDir {
 
     /// The text that was saved when the directory was taken over; empty when that has not happened.
     public static Optional<String> origin(Path dataDir) throws IOException {
-        Path origin = MemberDir.in(dataDir.resolve(NAME)).resolve(ORIGIN);
-        return Files.exists(origin) ? Optional.of(Files.readString(origin)) : Optional.empty();
+        return read(dataDir, ORIGIN);
+    }
+
+    /// The description of the etcd that was taken over; empty when none was saved.
+    public static Optional<String> source(Path dataDir) throws IOException {
+        return read(dataDir, SOURCE);
+    }
+
+    /// Adds the description to a directory that an earlier release took over.
+    public static void saveSource(Path dataDir, String source) throws IOException {
+        DataDir.write(MemberDir.in(dataDir.resolve(NAME)), SOURCE, source);
+    }
+
+    private static Optional<String> read(Path dataDir, String name) throws IOException {
+        Path file = MemberDir.in(dataDir.resolve(NAME)).resolve(name);
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
     }
 
     /// Creates our files beside the others. They are there as a whole or, after a failure or a crash, not at all.
     ///
     /// @param origin a text to save with them
+    /// @param source another one, in a separate file because earlier releases compare all of `origin`
     /// @throws UnusableDataDir when another process does the same
-    public static void create(Path dataDir, @Nullable Path walDir, String origin, Writer writer) throws IOException {
+    public static void create(Path dataDir, @Nullable Path walDir, String origin, String source, Writer writer)
+            throws IOException {
         Path home = dataDir.resolve(NAME);
         Path log = log(walDir);
-        checkIsFree(home);
+        checkIsFree(dataDir);
         FilePermissions.makeDirectory(home);
         try (FileChannel _ = DataDir.lock(home)) {
             removeRemains(home, log);
@@ -60,6 +77,7 @@ public final class TakenOverDir {
                 writer.write(scratch.directory(), log);
                 Path made = MemberDir.in(scratch.directory());
                 DataDir.write(made, ORIGIN, origin);
+                DataDir.write(made, SOURCE, source);
                 Files.move(made, MemberDir.in(home), StandardCopyOption.ATOMIC_MOVE);
                 DataDir.force(home);
                 DataDir.force(dataDir);
@@ -71,7 +89,9 @@ public final class TakenOverDir {
         }
     }
 
-    private static void checkIsFree(Path home) throws IOException {
+    /// Fails when the place of our files holds something else.
+    public static void checkIsFree(Path dataDir) throws IOException {
+        Path home = dataDir.resolve(NAME);
         for (Path file : content(home)) {
             String name = file.getFileName().toString();
             if (!name.equals("lock") && !name.startsWith(Scratch.PREFIX)) {
