@@ -31,10 +31,16 @@ public final class PortUsage {
     private static final int SURPLUS_LEAST = 100;
     private static final int SURPLUS_MAX = 1_000;
 
+    // The part of the heap for responses.
+    private static final int RESPONSE_SHARE = 8;
+
     final Limit connections;
     public final Limit watches;
     public final Limit pendingWrites;
     public final Limit bodyBytes;
+
+    /// The memory of responses and pages, from when they are built until their client has read them.
+    public final Limit responseBytes;
     private final ClientLimits limits;
     private final int surplusMax;
     private final AtomicInteger surplus = new AtomicInteger();
@@ -51,6 +57,9 @@ public final class PortUsage {
         this.watches = new Limit("watches", limits.watches(), meters);
         this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
         this.bodyBytes = new Limit("body-bytes", limits.bodyBytes(), meters);
+        long forResponses = Runtime.getRuntime().maxMemory() / RESPONSE_SHARE;
+        this.responseBytes = new Limit(
+                "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);
         this.largeHeads = Limit.refusals("header-bytes", meters);
         this.largeBodies = Limit.refusals("request-bytes", meters);
         this.slowClients = Limit.refusals("client-timeout", meters);
