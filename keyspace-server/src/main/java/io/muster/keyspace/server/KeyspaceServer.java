@@ -214,7 +214,7 @@ public final class KeyspaceServer implements RunningServer {
         }
         ClientSockets sockets = ClientSockets.bind(urls, "listen-metrics-urls");
         log().info("serving metrics on {}", urls);
-        return Optional.of(MonitoringPort.start(sockets.listeners(urls, tls.clients()), api));
+        return Optional.of(MonitoringPort.start(sockets.listeners(urls, tls.metricsAndProxy()), api));
     }
 
     private static Member startMember(

@@ -9,7 +9,6 @@ import io.muster.keyspace.server.process.PackageLevels;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.keyspace.server.raft.RaftSettings;
-import io.muster.keyspace.server.tls.TlsSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -61,9 +60,8 @@ final class ConfigReader {
         if (mode() != ServerMode.PROXY) {
             refuseSharedPorts(addresses);
         }
-        TlsFlags tls = new TlsFlags(values, faults);
-        TlsSettings clientTls = tls.clients(addresses.listenOutside());
-        TlsSettings peerTls = tls.peers(mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
+        TlsConfig tls = new TlsFlags(values, faults)
+                .read(addresses.listenOutside(), mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
         long minFreeBytes = values.bytes("min-free-bytes");
         ProxySettings proxy = proxy();
 
@@ -77,8 +75,7 @@ final class ConfigReader {
                 new DataSettings(dataDir.orElseThrow(), walDir.orElse(null), retention, minFreeBytes),
                 raft,
                 clients,
-                clientTls,
-                peerTls,
+                tls,
                 mode(),
                 proxy,
                 new LogSettings(

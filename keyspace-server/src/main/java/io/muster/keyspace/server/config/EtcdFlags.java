@@ -25,6 +25,7 @@ public final class EtcdFlags {
                     discovery(),
                     proxy(),
                     security(),
+                    TlsFlags.LATER,
                     logging(),
                     others(),
                     bygone(),

@@ -8,7 +8,6 @@ import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.keyspace.server.raft.RaftSettings;
-import io.muster.keyspace.server.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -19,8 +18,6 @@ import java.util.Map;
 /// @param joining whether the cluster is already running (`--initial-cluster-state=existing`)
 /// @param forceNewCluster whether to start a cluster of one member from the existing data
 /// @param clients the settings of the client ports
-/// @param clientTls the TLS of the client ports
-/// @param peerTls the TLS of the peer ports, and of connections to other members
 /// @param proxy the settings of a proxy
 public record ServerConfig(
         String name,
@@ -31,8 +28,7 @@ public record ServerConfig(
         DataSettings data,
         RaftSettings raft,
         ClientSettings clients,
-        TlsSettings clientTls,
-        TlsSettings peerTls,
+        TlsConfig tls,
         ServerMode mode,
         ProxySettings proxy,
         LogSettings logging) {

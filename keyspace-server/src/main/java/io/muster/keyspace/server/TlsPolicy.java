@@ -1,0 +1,136 @@
+package io.muster.keyspace.server;
+
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.config.TlsConfig;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.tls.ServerTls.ClientAuthentication;
+import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.tls.TlsSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The TLS rules in which etcd versions differ, for the version that this server replaces.
+///
+/// @param version as 304 for etcd 3.4
+/// @param reason why this version applies, for the log
+record TlsPolicy(ServerConfig config, int version, String reason) {
+    private static final int DEFAULT = 203;
+    private static final int SRV_DOMAIN_CHECK = 300;
+    private static final int ADDRESS_CHECK = 302;
+    private static final int PROXY_USES_CLIENT_FILES = 303;
+    private static final int CA_REQUIRES_CERTIFICATE = 304;
+    private static final String UNDECIDED = "the default of --compat is 2.3";
+
+    /// The version comes from `--compat`, else from the data directory, else from flags that only etcd 3 has.
+    ///
+    /// @throws UnusableDataDir when the directory's version cannot be read
+    static TlsPolicy of(ServerConfig config) {
+        TlsConfig tls = config.tls();
+        if (tls.compatGiven()) {
+            return switch (config.dialect()) {
+                case V0_4, V2_3 -> new TlsPolicy(config, DEFAULT, "--compat names an earlier version");
+                case V3_4 -> new TlsPolicy(config, CA_REQUIRES_CERTIFICATE, "--compat is 3.4");
+            };
+        }
+        // Without files the version is irrelevant, and finding it may read etcd's whole log.
+        boolean hasFiles = Stream.of(tls.clients(), tls.peers()).anyMatch(each -> each.outgoing() != null);
+        Optional<EtcdOrigin> origin = hasFiles ? EtcdOrigin.of(config.data()) : Optional.empty();
+        if (origin.isPresent()) {
+            return new TlsPolicy(
+                    config,
+                    origin.get().version(),
+                    "the data comes from etcd " + origin.get().versionText());
+        }
+        return tls.etcd3Flag()
+                .map(flag -> new TlsPolicy(config, CA_REQUIRES_CERTIFICATE, "--" + flag + " is a setting of etcd 3"))
+                .orElseGet(() -> new TlsPolicy(config, DEFAULT, UNDECIDED));
+    }
+
+    /// The peer URLs that this server listens on.
+    List<ServerUrl> peerUrls() {
+        return config.mode() == ServerMode.PROXY
+                ? List.of()
+                : config.addresses().listenPeers();
+    }
+
+    /// For a member's client URLs. As in etcd, a CA alone does not make CNs user names.
+    ClientAuthentication clients() {
+        TlsSettings settings = config.tls().clients();
+        return new ClientAuthentication(requiresCertificates(settings), settings.clientsShowCertificates(), false);
+    }
+
+    /// For metrics URLs and a proxy's client URLs, where etcd also checks the client's address.
+    ClientAuthentication metricsAndProxy() {
+        ClientAuthentication clients = clients();
+        return new ClientAuthentication(
+                clients.required(), clients.namesUser(), clients.required() && version >= ADDRESS_CHECK);
+    }
+
+    ClientAuthentication peers() {
+        boolean required = requiresCertificates(config.tls().peers());
+        return new ClientAuthentication(
+                required,
+                false,
+                required && version >= ADDRESS_CHECK && !config.tls().skipsPeerAddressCheck());
+    }
+
+    /// Whether members found in SRV records must have a certificate for the domain. Without a private CA, a forged
+    /// record could otherwise name any host with a public certificate.
+    boolean checksSrvDomain() {
+        return version >= SRV_DOMAIN_CHECK && !hasCa(config.tls().peers());
+    }
+
+    /// Whether a proxy forwards requests with the client TLS files instead of the peer files.
+    boolean proxyUsesClientFiles() {
+        TlsFiles files = config.tls().clients().outgoing();
+        return version >= PROXY_USES_CLIENT_FILES && files != null && files.certificate() != null;
+    }
+
+    /// The outcome of settings whose meaning depends on the version, and how to change it.
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        caAlone(config.tls().clients(), config.addresses().listenOutside(), "").ifPresent(warnings::add);
+        caAlone(config.tls().peers(), peerUrls(), "peer-").ifPresent(warnings::add);
+        if (reason.equals(UNDECIDED) && peers().required() && isSecure(peerUrls())) {
+            warnings.add("a peer's address is not matched against its certificate, because " + reason
+                    + "; --compat=3.4 enables this check");
+        }
+        return warnings;
+    }
+
+    static boolean isSecure(List<ServerUrl> urls) {
+        return urls.stream().anyMatch(ServerUrl::secure);
+    }
+
+    private Optional<String> caAlone(TlsSettings settings, List<ServerUrl> urls, String prefix) {
+        if (settings.clientsShowCertificates()
+                || settings.rules().restrictsCertificates()
+                || !hasCa(settings)
+                || !isSecure(urls)) {
+            return Optional.empty();
+        }
+        String flags = "--" + prefix + "trusted-ca-file without --" + prefix + "client-cert-auth ";
+        if (requiresCertificates(settings)) {
+            return Optional.of(flags + "requires client certificates, as in etcd 3.4 and later, because " + reason
+                    + "; --compat=2.3 accepts connections without one");
+        }
+        return Optional.of(flags + "accepts connections without a certificate, because "
+                + (settings.selfSigned() ? "--" + prefix + "auto-tls is set" : reason)
+                + "; etcd 3.4 and later otherwise reject them. Set --" + prefix + "client-cert-auth to require one");
+    }
+
+    private boolean requiresCertificates(TlsSettings settings) {
+        boolean implied = settings.rules().restrictsCertificates()
+                || (version >= CA_REQUIRES_CERTIFICATE && !settings.selfSigned());
+        return settings.clientsShowCertificates() || (implied && hasCa(settings));
+    }
+
+    private static boolean hasCa(TlsSettings settings) {
+        return settings.files() != null && !settings.files().authorities().isEmpty();
+    }
+}
