@@ -10,6 +10,9 @@ if [ ! -x "$java_home/bin/java" ]; then
 fi
 program=${0##*/}
 
+# If standard output is closed, a file that Java opens would take its descriptor. Writes to this one still fail.
+{ true 3>&1; } 2>/dev/null || exec 1</dev/null
+
 # Java decodes arguments by the locale; in the C locale it could not read what is not ASCII.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
 *UTF-8 | *utf8) ;;

@@ -6,6 +6,7 @@ import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
 import io.muster.flags.FlagScanner;
+import io.muster.keyspace.server.process.StandardOutput;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -36,11 +37,11 @@ public final class Etcdctl {
 
     public static void main(String[] args) {
         prepareNumbers();
-        PrintStream out = stream(FileDescriptor.out);
+        StandardOutput output = StandardOutput.install(false);
         PrintStream err = stream(FileDescriptor.err);
-        int code = run(List.of(args), System.getenv(), System.in, out, err);
+        int code = run(List.of(args), System.getenv(), System.in, System.out, err);
         // All output is flushed. `exit` would first look for a logger.
-        Runtime.getRuntime().halt(code);
+        Runtime.getRuntime().halt(output.exitCode(code));
     }
 
     // The first JSON parser needs these, and Java takes 20 ms to set them up. Meanwhile, a member can be asked.
@@ -135,7 +136,9 @@ public final class Etcdctl {
         }
         GlobalOptions options = GlobalOptions.read(line.after(globals), env, terminal);
         Subcommand subcommand = leaf.reader().read(line, terminal);
-        if (subcommand instanceof Subcommand.Change) {
+        // A cursor must not advance past events that an unknown format leaves unprinted.
+        if (subcommand instanceof Subcommand.Change
+                || (subcommand instanceof Subcommand.Watch watch && watch.cursor() != null)) {
             Output.requireKnown(options.output());
         }
         return new Session(options, terminal).perform(subcommand);

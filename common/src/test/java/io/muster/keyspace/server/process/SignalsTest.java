@@ -1,4 +1,4 @@
-package io.muster.fleetd;
+package io.muster.keyspace.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

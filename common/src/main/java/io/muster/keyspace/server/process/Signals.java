@@ -1,4 +1,4 @@
-package io.muster.fleetd;
+package io.muster.keyspace.server.process;
 
 import java.lang.invoke.MethodHandleProxies;
 import java.lang.invoke.MethodHandles;
@@ -6,11 +6,11 @@ import java.lang.invoke.MethodType;
 
 /// Signals that do not end the process. The runtime's class for them is called by name, since the compiler warns of
 /// it and cannot be told that there is no other.
-final class Signals {
+public final class Signals {
     private Signals() {}
 
     /// Has an action run, in a thread of its own, at each signal of a name such as `HUP`.
-    static void on(String name, Runnable action) {
+    public static void on(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");

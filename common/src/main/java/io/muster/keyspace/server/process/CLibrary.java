@@ -6,12 +6,12 @@ import java.lang.foreign.MemoryLayout;
 import java.lang.invoke.MethodHandle;
 
 /// The functions of the C library, for what Java does not offer.
-final class CLibrary {
+public final class CLibrary {
     private CLibrary() {}
 
     // these calls are unsafe, so the command line of the program must allow them
     @SuppressWarnings("restricted")
-    static MethodHandle function(String name, MemoryLayout result, MemoryLayout... arguments) {
+    public static MethodHandle function(String name, MemoryLayout result, MemoryLayout... arguments) {
         Linker linker = Linker.nativeLinker();
         return linker.downcallHandle(
                 linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, arguments));
