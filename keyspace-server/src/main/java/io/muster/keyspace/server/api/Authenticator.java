@@ -122,6 +122,12 @@ public final class Authenticator implements AutoCloseable {
         };
     }
 
+    /// Whether the caller may write a key at present.
+    boolean mayWrite(Context context, String path) {
+        Caller caller = context.req().getAttribute(CALLER) instanceof Caller known ? known : Caller.STRANGER;
+        return admits(caller, path, true, false);
+    }
+
     /// The patterns of the keys that the caller may read at present.
     List<String> readable(Caller caller) {
         Access now = access.get();

@@ -56,7 +56,7 @@ public final class ClientApi implements AutoCloseable {
         QuorumProbe quorum = new QuorumProbe(member);
         this.status = new StatusApi(member, quorum, settings.dialect());
         this.probes = new ProbesApi(quorum);
-        this.monitoring = new MonitoringApi(member, authenticator, meters);
+        this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
@@ -130,7 +130,7 @@ public final class ClientApi implements AutoCloseable {
             new ProfilesApi(authenticator).addTo(routes);
         }
         if (settings.fleetLock()) {
-            new FleetLockApi(member).addTo(routes);
+            new FleetLockApi(member, authenticator).addTo(routes);
         }
         new StatsApi(member, leadership, clock).addTo(routes);
         config.routes.exception(

@@ -5,6 +5,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -17,11 +18,11 @@ final class MonitoringApi {
     private final PrometheusMeterRegistry meters;
     private final RebootLockMeters locks;
 
-    MonitoringApi(MemberView member, Authenticator authenticator, PrometheusMeterRegistry meters) {
+    MonitoringApi(MemberView member, Authenticator authenticator, InstantSource clock, PrometheusMeterRegistry meters) {
         this.member = member;
         this.authenticator = authenticator;
         this.meters = meters;
-        this.locks = new RebootLockMeters(member, meters);
+        this.locks = new RebootLockMeters(member, clock, meters);
         new StoreMeters(member::counts).bindTo(meters);
         new ProcessMeters().bindTo(meters);
     }

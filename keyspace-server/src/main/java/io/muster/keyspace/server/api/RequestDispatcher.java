@@ -24,8 +24,14 @@ import org.eclipse.jetty.util.Callback;
 final class RequestDispatcher extends EntryHandler {
     private static final String KEYS = "/v2/keys";
     private static final int BODY_BYTES_MAX = 1 << 20;
-    private static final List<String> ADMINISTRATION =
-            List.of("/v2/auth", "/v2/members", "/v2/snapshot", "/config/local/log", "/debug/");
+    private static final List<String> ADMINISTRATION = List.of(
+            "/v2/auth",
+            "/v2/members",
+            "/v2/snapshot",
+            "/config/local/log",
+            "/debug/",
+            "/v1/pre-reboot",
+            "/v1/steady-state");
 
     private final KeysHandler keys;
     private final Authenticator authenticator;
