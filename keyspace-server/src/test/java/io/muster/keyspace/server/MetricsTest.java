@@ -60,7 +60,7 @@ class MetricsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"alerts.yaml, 6", "dashboard.json, 8"})
+    @CsvSource({"alerts.yaml, 9", "dashboard.json, 8"})
     void alertsAndDashboardAskForWhatIsThere(String file, int expressions) throws Exception {
         http.send(
                 HttpRequest.newBuilder(URI.create(URL + port + "/v2/keys" + RebootLock.ALL.path() + "/semaphore"))
