@@ -16,15 +16,19 @@ import java.util.stream.Stream;
 
 /// The TLS rules in which etcd versions differ, for the version that this server replaces.
 ///
-/// @param version as 304 for etcd 3.4
-/// @param reason why this version applies, for the log
-record TlsPolicy(ServerConfig config, int version, String reason) {
-    private static final int DEFAULT = 203;
+/// @param version as 304 for etcd 3.4; [#UNKNOWN] follows etcd 2.3
+/// @param caRequiresCertificate whether a trusted CA alone requires client certificates
+/// @param reason why these rules apply, for the log
+record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate, String reason) {
+    private static final int UNKNOWN = 0;
     private static final int SRV_DOMAIN_CHECK = 300;
     private static final int ADDRESS_CHECK = 302;
     private static final int PROXY_USES_CLIENT_FILES = 303;
     private static final int CA_REQUIRES_CERTIFICATE = 304;
-    private static final String UNDECIDED = "the default of --compat is 2.3";
+
+    private TlsPolicy(ServerConfig config, int version, String reason) {
+        this(config, version, version >= CA_REQUIRES_CERTIFICATE, reason);
+    }
 
     /// The version comes from `--compat`, else from the data directory, else from flags that only etcd 3 has.
     ///
@@ -33,8 +37,9 @@ record TlsPolicy(ServerConfig config, int version, String reason) {
         TlsConfig tls = config.tls();
         if (tls.compatGiven()) {
             return switch (config.dialect()) {
-                case V0_4, V2_3 -> new TlsPolicy(config, DEFAULT, "--compat names an earlier version");
-                case V3_4 -> new TlsPolicy(config, CA_REQUIRES_CERTIFICATE, "--compat is 3.4");
+                case V0_4 -> new TlsPolicy(config, 4, "--compat is 0.4");
+                case V2_3 -> new TlsPolicy(config, 203, "--compat is 2.3");
+                case V3_4 -> new TlsPolicy(config, 304, "--compat is 3.4");
             };
         }
         // Without files the version is irrelevant, and finding it may read etcd's whole log.
@@ -46,9 +51,16 @@ record TlsPolicy(ServerConfig config, int version, String reason) {
                     origin.get().version(),
                     "the data comes from etcd " + origin.get().versionText());
         }
-        return tls.etcd3Flag()
-                .map(flag -> new TlsPolicy(config, CA_REQUIRES_CERTIFICATE, "--" + flag + " is a setting of etcd 3"))
-                .orElseGet(() -> new TlsPolicy(config, DEFAULT, UNDECIDED));
+        Optional<String> flag = tls.etcd3Flag().or(tls::sharedFlag);
+        if (flag.isEmpty()) {
+            return new TlsPolicy(config, UNKNOWN, "the default of --compat is 2.3");
+        }
+        // A shared flag closes the ports, but enables no rule that could disconnect the members of a running cluster.
+        return new TlsPolicy(
+                config,
+                tls.etcd3Flag().isPresent() ? 304 : UNKNOWN,
+                true,
+                "--" + flag.get() + " is a setting of etcd 3");
     }
 
     /// The peer URLs that this server listens on.
@@ -96,9 +108,9 @@ record TlsPolicy(ServerConfig config, int version, String reason) {
         List<String> warnings = new ArrayList<>();
         caAlone(config.tls().clients(), config.addresses().listenOutside(), "").ifPresent(warnings::add);
         caAlone(config.tls().peers(), peerUrls(), "peer-").ifPresent(warnings::add);
-        if (reason.equals(UNDECIDED) && peers().required() && isSecure(peerUrls())) {
-            warnings.add("a peer's address is not matched against its certificate, because " + reason
-                    + "; --compat=3.4 enables this check");
+        if (version == UNKNOWN && peers().required() && isSecure(peerUrls())) {
+            warnings.add(
+                    "a peer's address is not matched against its certificate, as in etcd 2.3; --compat=3.4 enables this check");
         }
         return warnings;
     }
@@ -125,8 +137,7 @@ record TlsPolicy(ServerConfig config, int version, String reason) {
     }
 
     private boolean requiresCertificates(TlsSettings settings) {
-        boolean implied = settings.rules().restrictsCertificates()
-                || (version >= CA_REQUIRES_CERTIFICATE && !settings.selfSigned());
+        boolean implied = settings.rules().restrictsCertificates() || (caRequiresCertificate && !settings.selfSigned());
         return settings.clientsShowCertificates() || (implied && hasCa(settings));
     }
 

@@ -10,11 +10,13 @@ import java.util.Optional;
 /// @param selfSignedYears the validity of new self-signed certificates
 /// @param skipsPeerAddressCheck whether a peer's certificate may be used from any address
 /// @param compatGiven whether `--compat` was set explicitly
-/// @param etcd3Flag a given flag that etcd 2.3 does not have
+/// @param etcd3Flag a given flag that only a configuration for etcd 3 has
+/// @param sharedFlag a given flag of etcd 3 that configurations written for Muster also use
 public record TlsConfig(
         TlsSettings clients,
         TlsSettings peers,
         int selfSignedYears,
         boolean skipsPeerAddressCheck,
         boolean compatGiven,
-        Optional<String> etcd3Flag) {}
+        Optional<String> etcd3Flag,
+        Optional<String> sharedFlag) {}

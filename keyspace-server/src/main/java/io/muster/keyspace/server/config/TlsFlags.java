@@ -44,19 +44,19 @@ record TlsFlags(FlagValues values, List<String> faults) {
     /// The other implemented flags that only a configuration for etcd 3 has.
     private static final List<String> ETCD3 = List.of(
             "config-file",
-            "enable-v2",
-            "auto-tls",
-            "peer-auto-tls",
-            "listen-metrics-urls",
             "listen-client-http-urls",
-            "logger",
             "log-level",
             "log-output",
             "log-outputs",
             "log-format",
-            "discovery-srv-name",
-            "discovery-token");
+            "discovery-srv-name");
 
+    /// The flags of etcd 3 that Muster has had since its first release.
+    private static final List<String> SHARED =
+            List.of("enable-v2", "auto-tls", "peer-auto-tls", "listen-metrics-urls", "logger", "discovery-token");
+
+    /// Reads all TLS flags.
+    ///
     /// @param peers the peer URLs that this server listens on
     TlsConfig read(List<ServerUrl> clients, List<ServerUrl> peers) {
         TlsProtocols protocols = new TlsProtocolFlags(values, faults).read();
@@ -66,20 +66,20 @@ record TlsFlags(FlagValues values, List<String> faults) {
         if ((ofClients.selfSigned() || ofPeers.selfSigned()) && (years < 1 || years > MAX_YEARS)) {
             faults.add("--" + VALIDITY + "=" + years + " is invalid; use 1 to " + MAX_YEARS + " years");
         }
+        Stream<String> listed =
+                Stream.concat(LATER.stream(), Etcd3Flags.all().stream()).map(Flag::name);
         return new TlsConfig(
                 ofClients,
                 ofPeers,
                 years,
                 values.isOn(SKIP_SAN) || values.isOn("experimental-" + SKIP_SAN),
                 values.isGiven("compat"),
-                etcd3Flag());
+                firstGiven(Stream.concat(ETCD3.stream(), listed)),
+                firstGiven(SHARED.stream()));
     }
 
-    private Optional<String> etcd3Flag() {
-        Stream<String> listed =
-                Stream.concat(LATER.stream(), Etcd3Flags.all().stream()).map(Flag::name);
-        return Stream.concat(ETCD3.stream(), listed)
-                .filter(name -> values.table().named(name).isPresent() && values.isGiven(name))
+    private Optional<String> firstGiven(Stream<String> flags) {
+        return flags.filter(name -> values.table().named(name).isPresent() && values.isGiven(name))
                 .findFirst();
     }
 
