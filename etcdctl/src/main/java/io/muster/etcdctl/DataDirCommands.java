@@ -36,6 +36,7 @@ final class DataDirCommands {
         try {
             Backup backup = Backup.of(from.data(), from.wal(), to.data());
             begin(NewCluster.alone(backup.member()), to, backup.image());
+            warnOfV3(backup);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -69,6 +70,11 @@ final class DataDirCommands {
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
         }
+    }
+
+    /// Reports the v3 data that a copy of the directory lacks.
+    void warnOfV3(Backup backup) {
+        backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
     }
 
     private void begin(NewCluster cluster, DataDirPaths to, StoreImage image) throws IOException {

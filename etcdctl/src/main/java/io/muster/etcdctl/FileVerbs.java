@@ -75,11 +75,13 @@ final class FileVerbs {
                 throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "import takes one source: --data-dir or --snap");
             }
             Operands.refuseSurplus(line, 1, "import --data-dir");
-            StoredKeys keys =
-                    new DataDirCommands(terminal).read(DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)));
-            return line.isSet(DRY_RUN)
-                    ? new Subcommand.Survey(keys)
-                    : new Subcommand.Import(keyAt(line, 0), keys.subtree(Instant.now()), false);
+            DataDirCommands commands = new DataDirCommands(terminal);
+            StoredKeys keys = commands.read(DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)));
+            if (line.isSet(DRY_RUN)) {
+                return new Subcommand.Survey(keys);
+            }
+            commands.warnOfV3(keys.backup());
+            return new Subcommand.Import(keyAt(line, 0), keys.subtree(Instant.now()), false);
         }
         String snap = line.text(SNAP);
         if (!snap.isEmpty()) {
@@ -112,6 +114,7 @@ final class FileVerbs {
 
     private static Subtree dump(String file, List<Key> hidden) throws CommandFailure {
         try {
+            SnapshotCommands.refuseV3(file);
             return new StoreDump(Instant.now(), hidden).read(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
             throw new CommandFailure(

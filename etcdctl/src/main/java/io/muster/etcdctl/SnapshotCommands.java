@@ -6,6 +6,7 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.http.HttpResponse;
+import io.muster.keyspace.server.offline.EtcdDb;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.JsonWriter;
@@ -24,6 +25,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /// The `snapshot` commands. A saved file is complete and checked, or absent.
@@ -112,8 +114,18 @@ final class SnapshotCommands {
         }
     }
 
+    /// Fails, naming the content, when the file is etcd's v3 store.
+    static void refuseV3(String name) throws IOException, CommandFailure {
+        Optional<String> v3 = EtcdDb.describe(Path.of(name));
+        if (v3.isPresent()) {
+            throw fault(name + " is not a snapshot of a Muster keyspace, but etcd's v3 store, which holds " + v3.get()
+                    + "; Muster does not migrate v3 data, so use etcd's own tools on this file");
+        }
+    }
+
     private static byte[] read(String name) throws CommandFailure {
         try {
+            refuseV3(name);
             return Files.readAllBytes(Path.of(name));
         } catch (IOException e) {
             throw fault("cannot read " + Reason.of(Path.of(name), e));

@@ -33,8 +33,8 @@ record DataDirCheck(String action, List<String> warnings) {
         Path dataDir = config.dataDir();
         DataDir.check(dataDir, config.data().walDir());
         List<String> warnings = new ArrayList<>();
-        Optional<String> takeover =
-                Takeover.preview(config.data(), config.name(), config.forceNewCluster(), warnings::add);
+        Optional<String> takeover = Takeover.preview(
+                config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, warnings::add));
         if (takeover.isEmpty() && V04Takeover.isDue(dataDir)) {
             takeover = Optional.of(V04Takeover.preview(dataDir, config.name()));
         }

@@ -38,7 +38,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         config.logging().levels().apply();
         StartLog.greet(config, log);
-        WrittenState written = takeOver(config);
+        WrittenState written = takeOver(config, log);
         boolean proxy = isProxy(config, log);
         if (!proxy) {
             StartLog.describe(config, log);
@@ -66,9 +66,10 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     }
 
     // Another etcd may have run here, with the same flags.
-    private static @Nullable WrittenState takeOver(ServerConfig config) throws StartFailure {
+    private static @Nullable WrittenState takeOver(ServerConfig config, Logger log) throws StartFailure {
         try {
-            Optional<WrittenState> written = Takeover.prepare(config.data(), config.name(), config.forceNewCluster());
+            Optional<WrittenState> written = Takeover.prepare(
+                    config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, log::warn));
             if (V04Takeover.isDue(config.dataDir())) {
                 // etcd 0.4 locks nothing, but while it runs, it uses the same port.
                 ClientSockets.checkPeers(config.addresses().listenPeers());

@@ -72,6 +72,7 @@ final class ConfigReader {
                 source.orElseThrow(),
                 values.text("initial-cluster-state").equals("existing"),
                 values.isOn("force-new-cluster"),
+                values.isGiven("enable-v2") && values.isOn("enable-v2"),
                 new DataSettings(dataDir.orElseThrow(), walDir.orElse(null), retention, minFreeBytes),
                 raft,
                 clients,

@@ -17,6 +17,7 @@ import java.util.Map;
 ///
 /// @param joining whether the cluster is already running (`--initial-cluster-state=existing`)
 /// @param forceNewCluster whether to start a cluster of one member from the existing data
+/// @param v2Requested whether `--enable-v2=true` was given, rather than implied
 /// @param clients the settings of the client ports
 /// @param proxy the settings of a proxy
 public record ServerConfig(
@@ -25,6 +26,7 @@ public record ServerConfig(
         ClusterSource source,
         boolean joining,
         boolean forceNewCluster,
+        boolean v2Requested,
         DataSettings data,
         RaftSettings raft,
         ClientSettings clients,

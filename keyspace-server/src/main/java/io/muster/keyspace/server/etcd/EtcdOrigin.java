@@ -5,19 +5,34 @@ import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
-import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// The etcd that wrote a data directory. It is saved at the takeover, so it outlives etcd's own files.
 ///
 /// @param version the version of its cluster, as 304 for etcd 3.4 and 4 for etcd 0.4
-public record EtcdOrigin(int version) {
-    static final EtcdOrigin V04 = new EtcdOrigin(4);
+/// @param v3 what its v3 store held, as in [V3Summary#text]; empty when it held nothing
+public record EtcdOrigin(int version, Exposure exposure, String v3) {
+    static final EtcdOrigin V04 = new EtcdOrigin(4, Exposure.NONE, "");
 
-    private static final String FORMAT = "1";
+    private static final Pattern TEXT =
+            Pattern.compile("format=1\nversion=(\\d{1,4})\nexposure=(NONE|V2_OFF|V3_AUTH|UNKNOWN)\nv3=(.*)\n");
+
+    /// Why serving the v2 API may open what etcd kept closed.
+    public enum Exposure {
+        NONE,
+        /// The v2 API was off by default, and only the v3 API has data.
+        V2_OFF,
+        V3_AUTH,
+        /// The v3 store cannot be read, so it may have authentication enabled.
+        UNKNOWN
+    }
 
     /// Reads the origin without writing or locking anything; etcd may be running. This reads all of etcd's log
     /// unless the origin was saved.
@@ -25,12 +40,34 @@ public record EtcdOrigin(int version) {
     /// @return empty when no etcd wrote the directory, or an earlier release took it over and etcd's files are gone
     /// @throws UnusableDataDir when the files cannot be read
     public static Optional<EtcdOrigin> of(DataSettings data) {
+        Path dataDir = data.dataDir();
         try {
-            Optional<String> saved = TakenOverDir.source(data.dataDir());
-            return saved.isPresent() ? Optional.of(parse(saved.get())) : fromFiles(data);
+            Optional<String> saved = TakenOverDir.source(dataDir);
+            if (saved.isPresent()) {
+                return Optional.of(parse(dataDir, saved.get()));
+            }
+            if (TakenOverDir.origin(dataDir).isPresent()) {
+                return ofEarlierTakeover(data);
+            }
+            if (DataDir.isOurs(dataDir)) {
+                return Optional.empty();
+            }
+            Optional<EtcdDirectory> directory = EtcdDirectory.find(dataDir, data.walDir(), false);
+            return directory.isPresent()
+                    ? Optional.of(of(directory.get(), EtcdState.read(directory.get(), Instant.now(), true)))
+                    : V04Directory.find(dataDir).map(_ -> V04);
         } catch (IOException e) {
-            throw new UnusableDataDir("cannot read data directory " + data.dataDir() + ": " + Reason.of(e), e);
+            throw new UnusableDataDir("cannot read data directory " + dataDir + ": " + Reason.of(e), e);
         }
+    }
+
+    static EtcdOrigin of(EtcdDirectory directory, EtcdState state) throws IOException {
+        StoreImage image = state.image();
+        int version = state.replay().version();
+        boolean usedV2 = image.root().size() > 0
+                || !image.access().users().isEmpty()
+                || image.history().stream().anyMatch(slot -> slot.event() != null);
+        return of(version, V3Store.summarize(directory, state.lastV3Request()), version >= 304 && !usedV2);
     }
 
     /// The version as people write it, such as `3.4`.
@@ -38,33 +75,76 @@ public record EtcdOrigin(int version) {
         return version / 100 + "." + version % 100;
     }
 
-    String toText() {
-        return "format=" + FORMAT + "\nversion=" + version + "\n";
+    /// The warning about v3 data that only etcd's files hold; empty when there is none, or the files are gone.
+    public Optional<String> v3Warning(Path dataDir) {
+        boolean isGone = DataDir.isOurs(dataDir)
+                && Files.notExists(dataDir.resolve("member/snap/db"))
+                && Files.notExists(dataDir.resolve("member/wal"));
+        return v3.isEmpty() || isGone
+                ? Optional.empty()
+                : Optional.of(dataDir + " holds " + v3 + "; Muster does not migrate or serve v3 data, so keep etcd's"
+                        + " files in " + dataDir.resolve("member"));
     }
 
-    private static Optional<EtcdOrigin> fromFiles(DataSettings data) throws IOException {
-        boolean isTakenOver = TakenOverDir.origin(data.dataDir()).isPresent();
-        if (!isTakenOver && DataDir.isOurs(data.dataDir())) {
+    /// Why a start on the directory needs `--enable-v2=true`; empty when it does not.
+    public Optional<String> closedBecause() {
+        return switch (exposure) {
+            case NONE -> Optional.empty();
+            case V2_OFF ->
+                Optional.of("etcd " + versionText() + " keeps the v2 API off by default and stored only v3 data here");
+            case V3_AUTH -> Optional.of("v3 authentication protected this etcd, and it does not apply to the v2 API");
+            case UNKNOWN -> Optional.of("v3 authentication may have protected this etcd");
+        };
+    }
+
+    String toText() {
+        return "format=1\nversion=" + version + "\nexposure=" + exposure + "\nv3=" + v3 + "\n";
+    }
+
+    private static EtcdOrigin of(int version, V3Summary v3, boolean isV2Off) {
+        Exposure exposure = Exposure.NONE;
+        if (!v3.problem().isEmpty()) {
+            exposure = Exposure.UNKNOWN;
+        } else if (v3.authEnabled()) {
+            exposure = Exposure.V3_AUTH;
+        } else if (isV2Off && !v3.isEmpty()) {
+            exposure = Exposure.V2_OFF;
+        }
+        return new EtcdOrigin(version, exposure, v3.isEmpty() ? "" : v3.text());
+    }
+
+    // The member has served the v2 API since, and does not need etcd's files, so any of them may be gone.
+    private static Optional<EtcdOrigin> ofEarlierTakeover(DataSettings data) throws IOException {
+        EtcdDirectory directory = EtcdDirectory.list(data.dataDir(), data.walDir());
+        if (Files.exists(directory.snap().resolve("db"))) {
+            V3Summary v3 = V3Store.summarize(directory, V3Store.UNKNOWN);
+            return Optional.of(of(
+                    v3.version() > 0 ? v3.version() : loggedVersion(directory).orElse(300), v3, false));
+        }
+        return directory.logs().isEmpty()
+                ? V04Directory.find(data.dataDir()).map(_ -> V04)
+                : loggedVersion(directory).map(version -> of(version, V3Summary.NONE, false));
+    }
+
+    private static Optional<Integer> loggedVersion(EtcdDirectory directory) {
+        try {
+            return directory.logs().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(EtcdState.read(directory, Instant.now(), true)
+                            .replay()
+                            .version());
+        } catch (IOException e) {
             return Optional.empty();
         }
-        Optional<EtcdDirectory> directory = EtcdDirectory.find(data.dataDir(), data.walDir(), isTakenOver);
-        if (directory.isEmpty()) {
-            return V04Directory.find(data.dataDir()).map(_ -> V04);
-        }
-        return Optional.of(new EtcdOrigin(
-                EtcdState.read(directory.get(), Instant.now(), true).replay().version()));
     }
 
-    private static EtcdOrigin parse(String text) throws IOException {
-        try {
-            Properties values = new Properties();
-            values.load(new StringReader(text));
-            if (!FORMAT.equals(values.getProperty("format"))) {
-                throw new IllegalArgumentException("its format is not " + FORMAT);
-            }
-            return new EtcdOrigin(Integer.parseInt(values.getProperty("version", "")));
-        } catch (IllegalArgumentException e) {
-            throw new IOException("muster/member/source is damaged: " + e.getMessage(), e);
+    private static EtcdOrigin parse(Path dataDir, String text) throws Damage {
+        Matcher values = TEXT.matcher(text);
+        if (!values.matches()) {
+            throw new Damage(
+                    dataDir.resolve("muster/member/source"),
+                    "it is not in format 1; restore it, or delete it to read etcd's files again");
         }
+        return new EtcdOrigin(Integer.parseInt(values.group(1)), Exposure.valueOf(values.group(2)), values.group(3));
     }
 }

@@ -41,10 +41,11 @@ public final class Takeover {
     private final Path dataDir;
     private final EtcdState state;
     private final StoreImage image;
+    private final EtcdOrigin origin;
     private final List<LogRecord.Entry> rest = new ArrayList<>();
 
     /// @param state all of the log; it is of no more use afterwards
-    Takeover(Path dataDir, EtcdState state) throws IOException {
+    Takeover(Path dataDir, EtcdDirectory directory, EtcdState state) throws IOException {
         this.dataDir = dataDir;
         this.state = state;
         this.image = state.image();
@@ -53,6 +54,7 @@ public final class Takeover {
             Operation operation = commands.isEmpty() ? Operation.NewTerm.INSTANCE : Operation.Batch.of(0, 0, commands);
             rest.add(new LogRecord.Entry(entry.index(), entry.term(), operation.encoded()));
         }
+        this.origin = EtcdOrigin.of(directory, state);
     }
 
     /// Takes over a data directory if another etcd has written it. Does nothing to any other directory, and to one
@@ -60,9 +62,11 @@ public final class Takeover {
     ///
     /// @param name the name of this member
     /// @param forceNewCluster whether the member will go on alone
+    /// @param guard gets the etcd that wrote the directory, now or at an earlier takeover, and may refuse the start
     /// @return the state that was written; empty when there was nothing to take over
     /// @throws UnusableDataDir when that is impossible, with a line for the user; nothing has then changed
-    public static Optional<WrittenState> prepare(DataSettings data, String name, boolean forceNewCluster) {
+    public static Optional<WrittenState> prepare(
+            DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
         Path dataDir = data.dataDir();
         return explained(dataDir, () -> {
             Optional<EtcdDirectory> found = find(data);
@@ -72,15 +76,18 @@ public final class Takeover {
             if (isDone(data, found)) {
                 Optional<EtcdOrigin> origin = EtcdOrigin.of(data);
                 if (origin.isPresent() && TakenOverDir.source(dataDir).isEmpty()) {
-                    TakenOverDir.saveSource(dataDir, origin.get().toText());
+                    saveLate(dataDir, origin.get());
                 }
+                origin.ifPresent(guard);
                 return Optional.empty();
             }
             if (found.isEmpty()) {
                 return Optional.empty();
             }
             LOG.info("data directory {} was written by another etcd; reading it", dataDir);
-            Takeover takeover = new Takeover(dataDir, EtcdState.read(found.get(), Instant.now(), false));
+            Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), false));
+            takeover.identity(name, forceNewCluster);
+            guard.accept(takeover.origin);
             return Optional.of(takeover.write(data, name, forceNewCluster));
         });
     }
@@ -90,25 +97,33 @@ public final class Takeover {
     /// @return empty when there is nothing to take over
     /// @throws UnusableDataDir when it would fail
     public static Optional<String> preview(
-            DataSettings data, String name, boolean forceNewCluster, Consumer<String> warnings) {
+            DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
         Path dataDir = data.dataDir();
         return explained(dataDir, () -> {
             Optional<EtcdDirectory> found = find(data);
             if (isDone(data, found) || found.isEmpty()) {
+                EtcdOrigin.of(data).ifPresent(guard);
                 return Optional.empty();
             }
             TakenOverDir.checkIsFree(dataDir);
-            Takeover takeover = new Takeover(dataDir, EtcdState.read(found.get(), Instant.now(), true));
+            Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), true));
             MemberIdentity identity = takeover.identity(name, forceNewCluster);
-            if (takeover.state.replay().v3Requests() > 0) {
-                warnings.accept("the v3 keys in " + dataDir + " are not migrated");
-            }
+            guard.accept(takeover.origin);
             return Optional.of("take over member %x of etcd %s, with %d v2 keys"
                     .formatted(
                             identity.memberId(),
-                            takeover.origin().versionText(),
+                            takeover.origin.versionText(),
                             takeover.state.image().root().size()));
         });
+    }
+
+    // A full disk must not keep the member from starting.
+    private static void saveLate(Path dataDir, EtcdOrigin origin) {
+        try {
+            TakenOverDir.saveSource(dataDir, origin.toText());
+        } catch (IOException e) {
+            LOG.warn("cannot save which etcd wrote {}: {}", dataDir, Reason.of(e));
+        }
     }
 
     private static Optional<EtcdDirectory> find(DataSettings data) throws IOException {
@@ -122,7 +137,7 @@ public final class Takeover {
     private static boolean isDone(DataSettings data, Optional<EtcdDirectory> found) throws IOException {
         Optional<String> mark = TakenOverDir.origin(data.dataDir());
         if (mark.isPresent() && found.isPresent()) {
-            LogMark.check(data.dataDir(), mark.get(), found.get());
+            LogMark.check(data.dataDir(), mark.get(), found.get().logs().getLast());
         }
         return mark.isPresent();
     }
@@ -143,15 +158,12 @@ public final class Takeover {
         }
     }
 
-    private EtcdOrigin origin() {
-        return new EtcdOrigin(state.replay().version());
-    }
-
     /// @throws UnusableDataDir when the member cannot be taken over
     private MemberIdentity identity(String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
         if (state.replay().version() >= 306) {
-            throw refused("it was written by etcd 3.6 or later, which have no v2 API");
+            throw refused("it was written by etcd 3.6 or later, which have no v2 API"
+                    + (origin.v3().isEmpty() ? "" : ", and holds " + origin.v3()));
         }
         ClusterMembers members = state.image().members();
         List<Long> voters = state.replay().group().asOf(log.committed()).voters();
@@ -186,7 +198,7 @@ public final class Takeover {
                         : new SnapshotMeta.Group(0, identity.founders(), identity.founders());
         SnapshotMeta meta = state.meta(group);
         LogRecord.Vote vote = new LogRecord.Vote(log.term(), log.votedFor());
-        TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), origin().toText(), (to, walDir) -> {
+        TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), origin.toText(), (to, walDir) -> {
             StoredState.write(to, walDir, identity, meta, image, vote, rest);
             if (EtcdDirectory.find(dataDir, data.walDir(), false).orElseThrow().isInUse()) {
                 throw inUse(dataDir);
@@ -198,9 +210,6 @@ public final class Takeover {
                 dataDir,
                 state.image().root().size(),
                 state.image().index());
-        if (state.replay().v3Requests() > 0) {
-            LOG.warn("keys of the v3 API are no part of the v2 keyspace; those in {} stay with the old etcd", dataDir);
-        }
         return new WrittenState(meta, image);
     }
 

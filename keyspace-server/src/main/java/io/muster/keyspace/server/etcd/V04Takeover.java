@@ -53,10 +53,7 @@ public final class V04Takeover {
             Optional<V04Directory> found = V04Directory.find(dataDir);
             // The old files may have been removed since.
             if (found.isPresent() && Files.exists(found.get().log())) {
-                LogMark.check(
-                        dataDir,
-                        origin.get(),
-                        new EtcdDirectory(List.of(found.get().log()), List.of()));
+                LogMark.check(dataDir, origin.get(), found.get().log());
             }
             return false;
         } catch (IOException e) {

@@ -18,6 +18,14 @@ public final class OldData {
     /// The zeros at the end of their logs are left out.
     public static final String OF_ETCD = "etcd-3.4.zip";
 
+    /// The directory `m` of etcd 3.4.23 without the v2 API, and two earlier states of its v3 store, `empty.db` and
+    /// `middle.db`. The log has overwrites, range deletes, a compaction, leases, transactions, and requests that
+    /// failed for lack of a lease, a key or a permission, among them `auth disable`.
+    public static final String WITH_V3 = "etcd-3.4-v3.zip";
+
+    /// The keys and users that etcd itself listed for [#WITH_V3].
+    public static final String V3_CONTENT = "95 v3 keys and 2 v3 users (alice, root), with v3 authentication enabled";
+
     private OldData() {}
 
     /// Lays one down.
