@@ -37,7 +37,7 @@ settings() {
         property Environment
         property EnvironmentFiles | while read -r file _; do grep -sv '^[[:space:]]*[#;]' "$file" || true; done
         property ExecStart | sed 's/.*argv\[\]=[^ ]*//; s/ ; .*//'
-    } | tr -d "\"'" | sed 's/-data-dir  */-data-dir=/; s/ETCD_OPTS=//' | tr ' ' '\n'
+    } | tr -d "\"'" | sed 's/-data-dir  */-data-dir=/; s/ETCD_OPTS=//; s/DAEMON_ARGS=//' | tr ' ' '\n'
 }
 
 is_packaged() { property ExecCondition | grep -q choose-member; }
@@ -67,7 +67,7 @@ data_created() {
     directory=${1:-$(data_directory)}
     [ "$directory" != /var/lib/muster-etcd ] || directory="$directory /var/lib/etcd" # see own-data.sh
     for place in $directory; do
-        for part in member/identity identity member/wal proxy standby log; do
+        for part in member/identity identity member/wal muster/member/identity proxy standby log; do
             [ -e "$place/$part" ] || continue
             stat -c %Y "$place/$part"
             return
