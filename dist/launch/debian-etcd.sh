@@ -74,10 +74,15 @@ write_drop_in() {
 
 adopt() {
     [ "$own" -ef "$shared/default" ] || ! has_data "$own" || fail "$own holds a member; stop it and move it away first"
-    if [ -L "$own" ]; then rm "$own"; elif [ -e "$own" ]; then find "$own" -depth -type d -exec rmdir {} +; fi
+    protect
+    if [ -L "$own" ]; then
+        rm "$own"
+    elif [ -e "$own" ]; then
+        rm -f "$own/lock"
+        rmdir "$own" || fail "move $own away, then run: sh $0 adopt && systemctl daemon-reload"
+    fi
     mkdir -p "${adopted%/*}"
     : >"$adopted"
-    protect
     # not through $shared, so that a running member does not notice the purge
     if is_linked; then ln -s "${kept##*/}/default" "$own"; else ln -s etcd/default "$own"; fi
     write_drop_in
