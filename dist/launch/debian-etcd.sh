@@ -26,13 +26,14 @@ has_data() {
 }
 
 has_muster_member() {
-    { [ ! -L "$own" ] || [ ! -e "$adopted" ]; } && has_data "$own" && return 0
+    is_adopted_link || ! has_data "$own" || return 0
     [ ! -e "$adopted" ] || return 1
     [ -e "$root/var/lib/muster/member-unit" ] || [ -e "$shared/member/identity" ] || [ -e "$shared/identity" ]
 }
 
 has_mount() { grep -qsE '^[^#[:space:]]+[[:space:]]+/var/lib/etcd[/[:space:]]' "$root/proc/mounts" "$root/etc/fstab"; }
 is_linked() { [ "$(readlink "$shared")" = "${kept##*/}" ]; }
+is_adopted_link() { readlink "$own" | grep -qxE "(etcd|${kept##*/})/default"; }
 exists() { [ -e "$1" ] || [ -L "$1" ]; }
 
 fail() {
@@ -73,7 +74,7 @@ write_drop_in() {
 }
 
 adopt() {
-    [ "$own" -ef "$shared/default" ] || ! has_data "$own" || fail "$own holds a member; stop it and move it away first"
+    is_adopted_link || ! has_data "$own" || fail "$own holds a member; stop it and move it away first"
     protect
     if [ -L "$own" ]; then
         rm "$own"
@@ -97,7 +98,7 @@ prepare() {
         case $directory in "$shared" | "$shared"/*) protect ;; esac
     fi
     # the member's directory was deleted, to add it again
-    case $(readlink "$own") in */default) [ -e "$own" ] || install -d -m 700 "$shared/default" ;; esac
+    ! is_adopted_link || [ -e "$own" ] || install -d -m 700 "$shared/default"
 
     has_data "$shared/default" && [ ! "$directory" -ef "$shared/default" ] || return 0
     case $directory in "$own" | "$shared") ;; *) return 0 ;; esac
@@ -114,7 +115,7 @@ prepare() {
 release() {
     rm -f "$drop_in"
     rmdir "${drop_in%/*}" 2>/dev/null || true
-    case $(readlink "$own") in */default) rm "$own" ;; esac
+    ! is_adopted_link || rm "$own"
     exists "$kept" || return 0
     protect
     rm "$shared"

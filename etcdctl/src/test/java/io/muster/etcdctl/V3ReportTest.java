@@ -89,6 +89,6 @@ class V3ReportTest {
     }
 
     private static CommandLine etcdctl(String... args) {
-        return CommandLine.run(Map.of(), "", List.of(args));
+        return CommandLine.run(Map.of("ETCDCTL_API", args[0].equals("snapshot") ? "3" : "2"), "", List.of(args));
     }
 }
