@@ -33,7 +33,8 @@ class DebianEtcdScriptTest {
         shell("script replace && script prepare && script replace");
         assertTrue(shell("cat " + DROP_IN).matches("(?s).*ETCD_NAME=%H.*/bin/etcd \\$DAEMON_ARGS.*"));
         assertEquals("theirs", shell(PURGE + " && cat muster-etcd/member/wal/0.wal"));
-        assertEquals("theirs", shell("script replace >/dev/null && script prepare && cat etcd/default/member/wal/0.wal"));
+        assertEquals(
+                "theirs", shell("script replace >/dev/null && script prepare && cat etcd/default/member/wal/0.wal"));
 
         shell("rm etcd && script release && test ! -L etcd && test ! -e " + DROP_IN);
         assertEquals("dpkg etcd muster", shell("ls | xargs"));
@@ -56,8 +57,9 @@ class DebianEtcdScriptTest {
 
     @Test
     void aConfiguredDirectoryOfAnExistingMemberIsProtected() {
-        shell("touch muster/member-unit && script replace && export ETCD_DATA_DIR=$PWD/etcd/default && script prepare && "
-                + PURGE + " && script prepare");
+        shell(
+                "touch muster/member-unit && script replace && export ETCD_DATA_DIR=$PWD/etcd/default && script prepare && "
+                        + PURGE + " && script prepare");
         assertEquals("theirs", shell("cat etcd/default/member/wal/0.wal"));
     }
 
@@ -77,7 +79,8 @@ class DebianEtcdScriptTest {
 
     @Test
     void anAdministratorsUnitKeepsItsCommandLine() {
-        shell("touch ../../etc/systemd/system/etcd.service && script replace && ! grep -E 'ExecStart=|NAME' " + DROP_IN);
+        shell("touch ../../etc/systemd/system/etcd.service && script replace && ! grep -E 'ExecStart=|NAME' "
+                + DROP_IN);
     }
 
     @Test
@@ -94,7 +97,8 @@ class DebianEtcdScriptTest {
 
     @Test
     void aMachineWithoutDebiansPackageIsLeftAlone() {
-        assertEquals("dpkg muster", shell(PURGE + " && script replace && script prepare && script release && ls | xargs"));
+        assertEquals(
+                "dpkg muster", shell(PURGE + " && script replace && script prepare && script release && ls | xargs"));
     }
 
     private String shell(String commands) {
@@ -109,7 +113,10 @@ class DebianEtcdScriptTest {
                 Map.of(
                         "DPKG_ROOT", root.toString(),
                         "ETCD_DATA_DIR", root.resolve("var/lib/muster-etcd").toString(),
-                        "SCRIPT", Reactor.ROOT.resolve("dist/launch/debian-etcd.sh").toString()),
+                        "SCRIPT",
+                                Reactor.ROOT
+                                        .resolve("dist/launch/debian-etcd.sh")
+                                        .toString()),
                 List.of("sh", "-c", "script() { sh \"$SCRIPT\" \"$@\"; }; " + commands));
     }
 }

@@ -85,8 +85,9 @@ class DebianPackageIT extends OnSystemdMachines {
         String write = "curl -sf -X PUT http://127.0.0.1:2379/v2/keys/kept -d value=theirs";
         machine.copy(Packed.download("etcd-server", directory), "/tmp/etcd-server.deb");
         machine.shell("dpkg --install /tmp/etcd-server.deb");
-        machine.shell("echo 'DAEMON_ARGS=\"--enable-v2 --listen-metrics-urls http://127.0.0.1:2381\"' >>/etc/default/etcd"
-                + " && systemctl restart etcd.service");
+        machine.shell(
+                "echo 'DAEMON_ARGS=\"--enable-v2 --listen-metrics-urls http://127.0.0.1:2381\"' >>/etc/default/etcd"
+                        + " && systemctl restart etcd.service");
         machine.await(write, response -> response.contains("theirs"));
         String settings = machine.shell("cat /etc/default/etcd");
 
