@@ -36,7 +36,7 @@ final class RequestDispatcher extends EntryHandler {
     private final KeysHandler keys;
     private final Authenticator authenticator;
     private final PortUsage usage;
-    private final boolean hasPages;
+    private final ClientSettings settings;
     private final Supplier<Console> console;
 
     RequestDispatcher(
@@ -49,7 +49,7 @@ final class RequestDispatcher extends EntryHandler {
         this.usage = usage;
         this.keys = keys;
         this.authenticator = authenticator;
-        this.hasPages = settings.pages();
+        this.settings = settings;
         this.console = console;
     }
 
@@ -66,6 +66,10 @@ final class RequestDispatcher extends EntryHandler {
             Redirect.toClean(path, request, response, callback);
             return;
         }
+        if (settings.closes(decoded)) {
+            PlainText.send(404, "404 page not found\n", response, callback);
+            return;
+        }
         if (decoded.startsWith(KEYS) && (decoded.length() == KEYS.length() || decoded.charAt(KEYS.length()) == '/')) {
             String spelt = decoded.substring(KEYS.length());
             authenticator.identify(request, response, callback, caller -> {
@@ -74,7 +78,7 @@ final class RequestDispatcher extends EntryHandler {
             });
             return;
         }
-        if (hasPages && Console.isAskedFor(decoded, request)) {
+        if (settings.pages() && Console.isAskedFor(decoded, request)) {
             console.get().serve(decoded, request, response, callback);
             return;
         }

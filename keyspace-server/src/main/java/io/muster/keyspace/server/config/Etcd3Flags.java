@@ -77,6 +77,8 @@ final class Etcd3Flags {
                 ignored("metrics", TEXT, "level of detail of etcd's gRPC metrics"),
                 ignored("enable-log-rotation", SWITCH, ROTATION),
                 ignored("log-rotation-config-json", TEXT, ROTATION),
+                ignored("test.coverprofile", TEXT, "for etcd's own tests"),
+                ignored("test.outputdir", TEXT, "for etcd's own tests"),
                 ignored("feature-gates", new Kind.FeatureGates(), "etcd 3.6's feature gates, as Name=true,..."));
     }
 

@@ -26,10 +26,12 @@ final class ProxyHandler extends EntryHandler {
     private final boolean readonly;
     private final int maxRequestBytes;
     private final PortUsage usage;
+    private final ClientSettings clients;
 
     ProxyHandler(Forwarder forwarder, boolean readonly, PortUsage usage, ClientSettings clients) {
         super(usage, clients.hosts(), clients.corsOrigins());
         this.usage = usage;
+        this.clients = clients;
         this.forwarder = forwarder;
         this.readonly = readonly;
         this.maxRequestBytes = clients.maxRequestBytes();
@@ -50,6 +52,8 @@ final class ProxyHandler extends EntryHandler {
     protected void enter(RequestPath path, Request request, Response response, Callback callback) {
         if (!path.isClean()) {
             Redirect.toClean(path, request, response, callback);
+        } else if (clients.closes(path.decoded())) {
+            answer(404, "404 page not found\n", response, callback);
         } else if (readonly
                 && !request.getMethod().equals("GET")
                 && !path.decoded().equals(METRICS)) {

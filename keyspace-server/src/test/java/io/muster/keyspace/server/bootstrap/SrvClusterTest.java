@@ -96,7 +96,7 @@ class SrvClusterTest {
     }
 
     private InitialCluster lookUp(String peerUrl) {
-        return SrvCluster.lookUp("example.com", "token", "here", List.of(peerUrl), notices::add);
+        return SrvCluster.lookUp("example.com", "", "token", "here", List.of(peerUrl), notices::add);
     }
 
     private String refusal(String peerUrl) {
