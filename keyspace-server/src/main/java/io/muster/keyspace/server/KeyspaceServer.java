@@ -182,6 +182,11 @@ public final class KeyspaceServer implements RunningServer {
                     System.out.print(print.text());
                     yield 0;
                 }
+                case Invocation.Check check -> {
+                    ConfigCheck result = ConfigCheck.of(check.config());
+                    System.out.print(result.report());
+                    yield result.passed() && !System.out.checkError() ? 0 : StartFailure.REFUSED;
+                }
                 case Invocation.Serve serve -> serve(serve.config());
             };
         } catch (StartFailure failure) {

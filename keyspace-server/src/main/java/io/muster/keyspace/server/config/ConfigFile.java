@@ -140,9 +140,9 @@ final class ConfigFile {
             readSection(key + ".", value);
         } else if (flag.isPresent()) {
             take(place + key, flag.get(), value);
-        } else if (ConfigKeys.mayRestrictAccess(key) && !isEmpty(value)) {
+        } else if (ConfigKeys.isVital(key) && !isEmpty(value)) {
             faults.add(place + "unknown key " + key
-                    + " looks like a security setting, which is never ignored; correct or remove it");
+                    + " may affect access or data, so it is not ignored; correct or remove it");
         } else {
             warnings.add(place + "unknown key " + key + " is ignored");
         }

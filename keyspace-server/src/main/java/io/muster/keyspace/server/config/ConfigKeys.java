@@ -50,8 +50,8 @@ record ConfigKeys(FlagTable table) {
             "log-outputs",
             "feature-gates");
 
-    private static final Pattern SECURITY =
-            Pattern.compile("transport|secur|tls|cert|cipher|crl|auth|allowed|whitelist|(ca|key).?file|enable.?v2");
+    private static final Pattern VITAL =
+            Pattern.compile("transport|secur|tls|cert|cipher|crl|auth|allowed|whitelist|(ca|key).?file|enable.?v2|(data|wal).?dir");
 
     static boolean isSection(String key) {
         return SECTIONS.containsKey(key);
@@ -61,9 +61,9 @@ record ConfigKeys(FlagTable table) {
         return flag.kind() instanceof Flag.Kind.Urls || LISTS.contains(flag.name());
     }
 
-    /// Whether an unknown key may be a misspelled or unsupported restriction.
-    static boolean mayRestrictAccess(String key) {
-        return !TUNING.contains(key) && SECURITY.matcher(key).find();
+    /// Whether an unknown key may be a misspelled or unsupported setting for access or the location of data.
+    static boolean isVital(String key) {
+        return !TUNING.contains(key) && VITAL.matcher(key).find();
     }
 
     Optional<Flag> flag(String key) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The directories that the flags name. No class with a logger may be used here, because the first logger fixes the
 /// level that `--debug` asks for.
-record DataLocation(Path dataDir, @Nullable Path walDir) {
+public record DataLocation(Path dataDir, @Nullable Path walDir) {
     /// Empty when there was a fault.
     static Optional<DataLocation> of(FlagValues values, String name, Consumer<String> faults) {
         Path walDir = values.path("wal-dir");
@@ -23,7 +23,7 @@ record DataLocation(Path dataDir, @Nullable Path walDir) {
     }
 
     /// Whether there are no files of a member. Muster's are in `muster` beside those of etcd; etcd 2.0 had no `member`.
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return Stream.of("identity", "member", "muster", "wal").noneMatch(name -> holdsFiles(dataDir.resolve(name), 2))
                 && (walDir == null || !holdsFiles(walDir, 1));
     }

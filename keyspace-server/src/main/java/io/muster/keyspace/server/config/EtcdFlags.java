@@ -63,7 +63,6 @@ public final class EtcdFlags {
 
     private static List<Flag> member() {
         return List.of(
-                obeyed("config-file", TEXT, "", "YAML or JSON file that replaces etcd's flags and variables"),
                 obeyed("name", TEXT, "default", "name of this member"),
                 obeyed("data-dir", TEXT, "", "data directory (default ${name}.etcd)"),
                 obeyed("wal-dir", TEXT, "", "dedicated directory for the write-ahead log (WAL)"),
@@ -186,6 +185,8 @@ public final class EtcdFlags {
                         new Kind.Choice(Dialect.words()),
                         "2.3",
                         "etcd version to emulate where behavior differs: 0.4, 2.3 or 3.4"),
+                obeyed("config-file", TEXT, "", "YAML or JSON file that replaces etcd's flags and variables"),
+                obeyed("check-config", SWITCH, "false", "validate flags, certificates and data directory, then exit"),
                 obeyed("version", SWITCH, "false", "print the version and exit"),
                 obeyed("enable-v2", SWITCH, "true", "serve the v2 API; false leaves only health, version and metrics"),
                 obeyed(

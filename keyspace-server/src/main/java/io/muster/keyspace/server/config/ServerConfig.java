@@ -65,6 +65,7 @@ public record ServerConfig(
     public static ServerConfig parse(List<String> args, Map<String, String> environment) throws StartFailure {
         return switch (Invocation.of(args, environment)) {
             case Invocation.Serve serve -> serve.config();
+            case Invocation.Check _ -> throw new StartFailure("--check-config starts no server; omit it");
             case Invocation.Print _ -> throw new StartFailure("--version and --help start no server; omit them");
         };
     }

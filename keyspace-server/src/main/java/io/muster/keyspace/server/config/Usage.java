@@ -17,6 +17,7 @@ final class Usage {
             """;
 
     private static final String HEAD = """
+            To test a configuration without starting a server, add --check-config.
             Flags take one or two dashes. Each --some-flag can also be set with the environment variable ETCD_SOME_FLAG.
 
             """;

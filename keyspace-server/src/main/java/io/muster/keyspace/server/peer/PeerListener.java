@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.peer;
 
+import io.muster.keyspace.server.web.ChannelConnector;
+import io.muster.keyspace.server.process.ListenSockets;
+import java.net.SocketAddress;
 import io.muster.keyspace.server.process.Reason;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -42,13 +45,7 @@ final class PeerListener implements AutoCloseable {
             if (listen.tls() != null) {
                 protocols.addFirst(listen.tls().before(protocols.getFirst().getProtocol()));
             }
-            // The selector thread also accepts connections, because peers connect seldom.
-            ServerConnector connector =
-                    new ServerConnector(server, null, null, null, 0, 1, protocols.toArray(ConnectionFactory[]::new));
-            connector.setHost(listen.address().getHostString());
-            connector.setPort(listen.address().getPort());
-            connector.setReuseAddress(true);
-            server.addConnector(connector);
+            server.addConnector(connector(server, listen.address(), protocols.toArray(ConnectionFactory[]::new)));
         }
         server.setHandler(http);
         for (int i = 0; i < addresses.size(); i++) {
@@ -72,18 +69,33 @@ final class PeerListener implements AutoCloseable {
         stop(server);
     }
 
-    private static List<InetSocketAddress> places(List<PeerPort.Listen> addresses) {
+    private static ServerConnector connector(Server server, SocketAddress address, ConnectionFactory[] protocols) {
+        if (!(address instanceof InetSocketAddress inet)) {
+            return new ChannelConnector(server, null, 1, () -> ListenSockets.bind(address), protocols);
+        }
+        // The selector thread also accepts connections, because peers connect seldom.
+        ServerConnector connector = new ServerConnector(server, null, null, null, 0, 1, protocols);
+        connector.setHost(inet.getHostString());
+        connector.setPort(inet.getPort());
+        connector.setReuseAddress(true);
+        return connector;
+    }
+
+    private static List<SocketAddress> places(List<PeerPort.Listen> addresses) {
         return addresses.stream().map(PeerPort.Listen::address).toList();
     }
 
-    private static void open(Server server, ServerConnector connector, InetSocketAddress address) {
+    private static void open(Server server, ServerConnector connector, SocketAddress address) {
         try {
             connector.open();
         } catch (Exception e) {
             stop(server);
             String reason = e.getCause() instanceof BindException bind ? bind.getMessage() : e.getMessage();
+            String place = address instanceof InetSocketAddress inet
+                    ? inet.getHostString() + ":" + inet.getPort()
+                    : address.toString();
             throw new ListenFailure(
-                    "cannot listen for peers on " + address.getHostString() + ":" + address.getPort() + ": " + reason
+                    "cannot listen for peers on " + place + ": " + reason
                             + "; stop what uses it, or choose another address with --listen-peer-urls",
                     e);
         }

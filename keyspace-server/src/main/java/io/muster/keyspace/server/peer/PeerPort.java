@@ -2,7 +2,7 @@ package io.muster.keyspace.server.peer;
 
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.tls.ServerTls;
-import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.function.Function;
 import org.eclipse.jetty.server.Handler;
@@ -21,7 +21,7 @@ public record PeerPort(
     ///
     /// @param tls the TLS of its connections; null for plain ones
     public record Listen(
-            InetSocketAddress address, @Nullable ServerTls tls) {}
+            SocketAddress address, @Nullable ServerTls tls) {}
 
     public PeerPort {
         listen = List.copyOf(listen);

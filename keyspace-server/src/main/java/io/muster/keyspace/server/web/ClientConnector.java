@@ -39,10 +39,9 @@ import org.slf4j.LoggerFactory;
 /// Jetty answers on a thread of its pool, which costs more than a small response. When the server's handlers
 /// never block, all work for a connection runs on its selector's thread instead. This includes responses that
 /// another thread has produced: a whole batch of them costs one wake-up.
-public final class ClientConnector extends ServerConnector {
+public final class ClientConnector extends ChannelConnector {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnector.class);
 
-    private final HttpServerSetup.SocketSource socket;
     private final @Nullable PortUsage usage;
     private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
 
@@ -56,13 +55,8 @@ public final class ClientConnector extends ServerConnector {
             @Nullable PortUsage usage) {
         super(
                 server,
-                new Resuming(server),
-                null,
-                null,
-                1,
-                -1,
+                new Resuming(server), -1, socket,
                 factories(new VerbatimConnection.Factory(http, usage), tls));
-        this.socket = socket;
         this.usage = usage;
         getSelectorManager().addEventListener(new Doorway(usage));
     }
@@ -110,11 +104,6 @@ public final class ClientConnector extends ServerConnector {
         } else {
             request.getComponents().getExecutor().execute(task);
         }
-    }
-
-    @Override
-    protected ServerSocketChannel openAcceptChannel() throws IOException {
-        return socket.open();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.webclient;
 
+import org.eclipse.jetty.io.Transport;
+import java.nio.file.Path;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
@@ -156,7 +158,7 @@ public final class WebClient implements AutoCloseable {
         URI url = request.url();
         Authority authority = Authority.of(url)
                 .orElseThrow(() -> new IllegalArgumentException("the URL '" + url + "' names no host"));
-        boolean secure = "https".equalsIgnoreCase(url.getScheme());
+        boolean secure = Authority.isSecure(url);
         String path = url.getRawPath() == null || url.getRawPath().isEmpty() ? "/" : url.getRawPath();
         Request jetty = client().newRequest(ANYWHERE)
                 .scheme(secure ? "https" : "http")
@@ -171,6 +173,9 @@ public final class WebClient implements AutoCloseable {
                     }
                     request.headers().forEach(headers::put);
                 });
+        if (Authority.isUnix(url)) {
+            jetty.transport(new Transport.TCPUnix(Path.of(url.getAuthority())));
+        }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             jetty.body(new BytesRequestContent((String) null, request.body().getBytes(StandardCharsets.UTF_8)));
         }
