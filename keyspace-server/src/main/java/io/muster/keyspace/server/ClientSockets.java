@@ -1,17 +1,17 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.process.ListenSockets;
-import java.net.NetworkInterface;
-import java.net.InetAddress;
-import java.net.UnixDomainSocketAddress;
-import java.net.SocketAddress;
 import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.process.ListenSockets;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.ServerTls;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;

@@ -185,7 +185,7 @@ public final class KeyspaceServer implements RunningServer {
                 case Invocation.Check check -> {
                     ConfigCheck result = ConfigCheck.of(check.config());
                     System.out.print(result.report());
-                    yield result.passed() && !System.out.checkError() ? 0 : StartFailure.REFUSED;
+                    yield result.passed() ? 0 : StartFailure.REFUSED;
                 }
                 case Invocation.Serve serve -> serve(serve.config());
             };

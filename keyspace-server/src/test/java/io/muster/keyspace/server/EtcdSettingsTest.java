@@ -74,11 +74,16 @@ class EtcdSettingsTest {
 
         for (Place place : List.of(member, proxy)) {
             for (String path : List.of("/health", "/version", "/metrics", "/readyz")) {
-                Eventually.await(path, () -> servers.get(place.clientUrl() + path).statusCode() == 200);
+                Eventually.await(
+                        path, () -> servers.get(place.clientUrl() + path).statusCode() == 200);
             }
             assertEquals(404, servers.put(place, "/k", "v"));
             for (String path : List.of("/v2/members", "/v1/pre-reboot", "/config/local/log")) {
-                assertEquals(404, servers.send("POST", place, path, "application/json", "{}").statusCode(), path);
+                assertEquals(
+                        404,
+                        servers.send("POST", place, path, "application/json", "{}")
+                                .statusCode(),
+                        path);
             }
             for (String path : List.of(
                     "/",
@@ -115,7 +120,8 @@ class EtcdSettingsTest {
 
         Eventually.await("a write", () -> servers.put(proxy, "/k", "through") / 100 == 2);
         for (Place member : List.of(a, b)) {
-            Eventually.await("the key", () -> get(clientSocket(member), "/v2/keys/k").contains("through"));
+            Eventually.await(
+                    "the key", () -> get(clientSocket(member), "/v2/keys/k").contains("through"));
         }
         StartFailure inUse = assertThrows(
                 StartFailure.class, () -> servers.start(a.withData(dir.resolve("second")), onSockets(a, cluster)));

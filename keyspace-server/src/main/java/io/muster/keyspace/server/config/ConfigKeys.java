@@ -50,8 +50,8 @@ record ConfigKeys(FlagTable table) {
             "log-outputs",
             "feature-gates");
 
-    private static final Pattern VITAL =
-            Pattern.compile("transport|secur|tls|cert|cipher|crl|auth|allowed|whitelist|(ca|key).?file|enable.?v2|(data|wal).?dir");
+    private static final Pattern VITAL = Pattern.compile(
+            "transport|secur|tls|cert|cipher|crl|auth|allowed|whitelist|(ca|key).?file|enable.?v2|(data|wal).?dir");
 
     static boolean isSection(String key) {
         return SECTIONS.containsKey(key);

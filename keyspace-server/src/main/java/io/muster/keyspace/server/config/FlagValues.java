@@ -228,8 +228,7 @@ final class FlagValues {
             }
             Flag flag = byVariable.get(variable);
             // Container images set ETCD_VERSION to the version that they contain.
-            if (flag == null
-                    || (flag.name().equals("version") && value.matches("latest|v?[0-9]+\\..*"))) {
+            if (flag == null || (flag.name().equals("version") && value.matches("latest|v?[0-9]+\\..*"))) {
                 // The value is not logged, because variables of containers often contain passwords.
                 warnings.add("unrecognized environment variable " + variable);
             } else if (given.containsKey(flag)) {

@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.config;
 
-import java.nio.file.Path;
-import java.net.UnixDomainSocketAddress;
-import java.net.SocketAddress;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

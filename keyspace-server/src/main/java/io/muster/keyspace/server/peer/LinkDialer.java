@@ -1,7 +1,5 @@
 package io.muster.keyspace.server.peer;
 
-import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.webclient.Authority;
@@ -10,8 +8,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -53,7 +53,9 @@ final class LinkDialer {
         Authority authority = Authority.of(uri)
                 .filter(_ -> secure || Authority.isUnix(uri) || "http".equals(uri.getScheme()))
                 .orElseThrow(() -> new IOException("its peer URL " + url + " is not of the form http://host:port"));
-        SocketChannel channel = Authority.isUnix(uri) ? connect(url, UnixDomainSocketAddress.of(uri.getAuthority())) : connect(url, authority.host(), authority.port(secure));
+        SocketChannel channel = Authority.isUnix(uri)
+                ? connect(url, UnixDomainSocketAddress.of(uri.getAuthority()))
+                : connect(url, authority.host(), authority.port(secure));
         try {
             channel.configureBlocking(false);
             LinkChannel wire =

@@ -1,11 +1,11 @@
 package io.muster.keyspace.server.peer;
 
-import io.muster.keyspace.server.web.ChannelConnector;
 import io.muster.keyspace.server.process.ListenSockets;
-import java.net.SocketAddress;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.web.ChannelConnector;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.server.ConnectionFactory;

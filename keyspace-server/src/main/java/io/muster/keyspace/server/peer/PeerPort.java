@@ -20,8 +20,7 @@ public record PeerPort(
     /// One address.
     ///
     /// @param tls the TLS of its connections; null for plain ones
-    public record Listen(
-            SocketAddress address, @Nullable ServerTls tls) {}
+    public record Listen(SocketAddress address, @Nullable ServerTls tls) {}
 
     public PeerPort {
         listen = List.copyOf(listen);

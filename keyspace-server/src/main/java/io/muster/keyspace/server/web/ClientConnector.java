@@ -7,7 +7,6 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
@@ -24,7 +23,6 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Invocable;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
@@ -53,10 +51,7 @@ public final class ClientConnector extends ChannelConnector {
             HttpServerSetup.SocketSource socket,
             @Nullable ServerTls tls,
             @Nullable PortUsage usage) {
-        super(
-                server,
-                new Resuming(server), -1, socket,
-                factories(new VerbatimConnection.Factory(http, usage), tls));
+        super(server, new Resuming(server), -1, socket, factories(new VerbatimConnection.Factory(http, usage), tls));
         this.usage = usage;
         getSelectorManager().addEventListener(new Doorway(usage));
     }

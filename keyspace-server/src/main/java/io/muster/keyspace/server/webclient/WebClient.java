@@ -1,7 +1,5 @@
 package io.muster.keyspace.server.webclient;
 
-import org.eclipse.jetty.io.Transport;
-import java.nio.file.Path;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
@@ -10,6 +8,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -26,6 +25,7 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.jspecify.annotations.Nullable;

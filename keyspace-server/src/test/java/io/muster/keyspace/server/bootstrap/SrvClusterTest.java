@@ -40,7 +40,8 @@ class SrvClusterTest {
 
         assertEquals(
                 "here=http://localhost:2381",
-                SrvCluster.lookUp("example.com", "prod", "token", "here", List.of("http://localhost:2381"), notices::add)
+                SrvCluster.lookUp(
+                                "example.com", "prod", "token", "here", List.of("http://localhost:2381"), notices::add)
                         .format());
     }
 
