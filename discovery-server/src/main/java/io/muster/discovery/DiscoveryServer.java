@@ -90,6 +90,7 @@ public final class DiscoveryServer implements AutoCloseable {
                 new NewTokenForm(registry, config.permissive(), metrics),
                 registry,
                 urls,
+                usage.responseBytes,
                 new TokenRouter(backend, registry, tokens, metrics));
         RequestLimits limits = config.edge().limits();
         NewTokenLimiter newTokens =

@@ -82,7 +82,11 @@ public final class TokenStatusApi {
                 .put(
                         named.get().token(),
                         context.pathParam("id"),
-                        Utf8.decode(context.bodyAsBytes()),
+                        // A report may quote the secret URL, and the read-only one shows it.
+                        Utf8.decode(context.bodyAsBytes())
+                                .replace(
+                                        context.pathParam("token"),
+                                        named.get().token().name()),
                         clock.instant())) {
             context.status(204);
         } else {

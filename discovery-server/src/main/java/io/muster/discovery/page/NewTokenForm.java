@@ -5,7 +5,8 @@ import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.server.page.HtmlResponse;
+import io.muster.keyspace.server.page.Excerpt;
+import io.muster.keyspace.server.page.PageSender;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.http.HttpHeader;
@@ -25,9 +26,11 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
     private static final Logger LOG = LoggerFactory.getLogger(NewTokenForm.class);
     private static final int FIELDS_MAX = 20;
     private static final int BYTES_MAX = 4 << 10;
+    private static final int SHOWN_CHARS_MAX = 100;
 
     /// Waits for the form, and for the registry.
-    void answer(Request request, PageRenderer pages, String base, Response response, Callback callback)
+    void answer(
+            Request request, PageRenderer pages, PageSender sender, String base, Response response, Callback callback)
             throws RegistryUnavailable {
         Request.addCompletionListener(request, _ -> metrics.countNew(response.getStatus(), request.getMethod()));
         Fields fields = fields(request);
@@ -36,8 +39,9 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
         try {
             parsed = ClusterSize.parse(size, permissive);
         } catch (ClusterSize.Refused refused) {
-            String text = pages.home(base, size, "“" + size + "” is not a valid cluster size. Enter 1 to 100.");
-            HtmlResponse.answer(400, text, response, callback);
+            String shown = Excerpt.of(size, SHOWN_CHARS_MAX);
+            String error = "“" + shown + "” is not a valid cluster size. Enter 1 to 100.";
+            sender.send(pages.home(base, shown, error), response, callback);
             return;
         }
         Registry.IssuedToken given = made(parsed, "true".equals(fields.getValue("secret")));
@@ -47,7 +51,7 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
                 parsed);
         Optional<Token> shown = given.readOnly();
         if (shown.isPresent()) {
-            HtmlResponse.answer(200, pages.made(given, shown.get(), base), response, callback);
+            sender.send(pages.made(given, shown.get(), base), response, callback);
             return;
         }
         // Reloading the page must not create another token.

@@ -1,17 +1,17 @@
 package io.muster.discovery.page;
 
+import io.muster.admission.Budget;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryFull;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.server.page.AcceptHeader;
-import io.muster.keyspace.server.page.HtmlResponse;
 import io.muster.keyspace.server.page.LivePages;
+import io.muster.keyspace.server.page.Page;
+import io.muster.keyspace.server.page.PageSender;
 import io.muster.keyspace.server.web.RequestTarget;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.server.Handler;
@@ -27,15 +27,20 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
     private final PageRenderer pages;
     private final PublicUrl publicUrl;
     private final NewTokenForm form;
-    private final LivePages live = new LivePages();
+    private final PageSender sender;
+    private final LivePages live;
 
     /// Puts the pages before another handler.
-    public PageHandler(NewTokenForm form, Registry registry, PublicUrl publicUrl, Handler next) {
+    ///
+    /// @param budget the port's budget for responses
+    public PageHandler(NewTokenForm form, Registry registry, PublicUrl publicUrl, Budget budget, Handler next) {
         super(next);
         this.registry = registry;
         this.pages = new PageRenderer();
         this.publicUrl = publicUrl;
         this.form = form;
+        this.sender = new PageSender(budget);
+        this.live = new LivePages(sender);
     }
 
     @Override
@@ -51,13 +56,21 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
         }
         boolean person = AcceptHeader.asks(request.getHeaders());
         if (person && target.path().equals("/new")) {
-            later(request, response, callback, () -> form.answer(request, pages, base(request), response, callback));
+            later(
+                    request,
+                    response,
+                    callback,
+                    () -> form.answer(request, pages, sender, base(request), response, callback));
             return true;
         }
         // A query marks a request for the original's answer.
         boolean isPlain = isGet && target.query() == null;
         if (person && isPlain && target.path().equals("/")) {
-            HtmlResponse.answer(200, pages.home(base(request), "3", ""), response, callback);
+            later(
+                    request,
+                    response,
+                    callback,
+                    () -> sender.send(pages.home(base(request), "3", ""), response, callback));
             return true;
         }
         boolean follower = AcceptHeader.follows(request.getHeaders());
@@ -81,22 +94,21 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
     }
 
     private void later(Request request, Response response, Callback callback, Task task) {
-        // A virtual thread may wait for a slow form.
-        Thread.ofVirtual().name("page").start(() -> {
+        PageSender.later(request, response, callback, () -> {
             try {
                 task.run();
             } catch (RegistryFull e) {
-                String text = pages.trouble(
+                Page page = pages.trouble(
+                        503,
                         "Token limit reached",
                         "This service has reached its token limit. Existing tokens still work. Try again later.");
-                HtmlResponse.answer(503, text, response, callback);
+                sender.send(page, response, callback);
             } catch (RegistryUnavailable e) {
-                String text = pages.trouble(
+                Page page = pages.trouble(
+                        503,
                         "Service unavailable",
                         "The token store is unreachable. No tokens have been lost. Try again shortly.");
-                HtmlResponse.answer(503, text, response, callback);
-            } catch (RuntimeException e) {
-                Response.writeError(request, response, callback, e);
+                sender.send(page, response, callback);
             }
         });
     }
@@ -104,15 +116,17 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
     private void answer(String name, boolean follower, Request request, Response response, Callback callback)
             throws RegistryUnavailable {
         Registry.ResolvedToken named = registry.resolve(new Token(name));
-        Optional<TokenView> view = registry.view(named.token());
         Invitation join = named.mayRegister() ? new Invitation(base(request), name) : null;
-        if (view.isEmpty()) {
-            HtmlResponse.answer(404, pages.unknown(name), response, callback);
-        } else if (follower) {
+        if (follower && sender.inTurn(() -> registry.view(named.token()).isPresent())) {
             live.follow(new TokenUpdates(registry, pages, named.token(), name, join), request, response, callback);
-        } else {
-            HtmlResponse.answer(200, pages.token(pages.page(name, view.get(), join)), response, callback);
+            return;
         }
+        sender.build(
+                () -> registry.view(named.token())
+                        .map(view -> pages.token(pages.page(name, view, join)))
+                        .orElseGet(() -> pages.unknown(name)),
+                response,
+                callback);
     }
 
     private String base(Request request) {

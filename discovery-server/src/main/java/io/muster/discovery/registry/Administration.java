@@ -30,7 +30,7 @@ public final class Administration {
     public List<TokenView> list(Optional<Token> after, int limit) throws RegistryUnavailable {
         List<TokenView> listed = new ArrayList<>();
         for (Token token : new Shards(keyspace).tokens(after, limit)) {
-            TokenViewBuilder.of(TokenContents.read(token, keyspace), Map.of(), settings)
+            TokenViewBuilder.of(TokenContents.read(token, keyspace), _ -> Optional.empty(), settings)
                     .ifPresent(listed::add);
         }
         return listed;

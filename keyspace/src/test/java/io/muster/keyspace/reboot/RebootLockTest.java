@@ -26,7 +26,8 @@ class RebootLockTest {
     private static final Quorum ALONE = new Quorum(List.of(new Quorum.Member("1", "default", true, false)));
     private static final String KEY = "/coreos.com/updateengine/rebootlock/semaphore";
 
-    private final LocalKeyspace keyspace = new LocalKeyspace(InstantSource.fixed(Instant.EPOCH));
+    private final LocalKeyspace keyspace =
+            new LocalKeyspace(InstantSource.fixed(Instant.parse("2026-01-01T00:00:00Z")));
     private final RebootLock lock = new RebootLock(keyspace::submit, keyspace::get, "");
 
     @Test

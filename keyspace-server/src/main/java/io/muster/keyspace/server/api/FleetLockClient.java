@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.api;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -17,7 +18,10 @@ record FleetLockClient(String id, String group) {
     // Ids appear in logs and terminals, and must be read back from the lock as they were written.
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cs}]");
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    // Canonical field names would stay in the factory after the request.
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
 
     /// @throws IllegalArgumentException with a message for the client
     static FleetLockClient of(byte[] body) {

@@ -5,9 +5,10 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.KeySubscription;
 import io.muster.keyspace.server.page.AcceptHeader;
 import io.muster.keyspace.server.page.Assets;
-import io.muster.keyspace.server.page.HtmlResponse;
 import io.muster.keyspace.server.page.LivePages;
 import io.muster.keyspace.server.page.LiveSource;
+import io.muster.keyspace.server.page.Page;
+import io.muster.keyspace.server.page.PageSender;
 import io.muster.keyspace.server.page.PageTemplates;
 import io.muster.keyspace.server.page.PageUpdate;
 import io.muster.keyspace.server.raft.MemberView;
@@ -45,7 +46,8 @@ public final class Console implements AutoCloseable {
     private final Overview overview;
     private final KeyPages keys;
     private final FormWrites writes;
-    private final LivePages live = new LivePages();
+    private final PageSender pages;
+    private final LivePages live;
     private final Template whole;
     private final Template still;
     private final Template changing;
@@ -61,6 +63,8 @@ public final class Console implements AutoCloseable {
         this.overview = new Overview(member);
         this.keys = new KeyPages(member, assets);
         this.writes = new FormWrites(member.keyspace(), usage.pendingWrites);
+        this.pages = new PageSender(usage.responseBytes);
+        this.live = new LivePages(pages);
         PageTemplates templates = new PageTemplates(Console.class);
         this.whole = templates.compile("live-page");
         this.still = templates.compile("still-page");
@@ -94,19 +98,21 @@ public final class Console implements AutoCloseable {
         if (path.startsWith(DASHBOARD)) {
             moveOn("/", response, callback);
         } else if (request.getMethod().equals("GET")) {
-            doorkeeper.admit(
-                    request,
-                    response,
-                    callback,
-                    visitor -> later(request, response, callback, () -> {
-                        PageFields query =
-                                PageFields.of(RequestTarget.of(request).query());
-                        if (AcceptHeader.follows(request.getHeaders())) {
-                            live.follow(updates(path, query, visitor), request, response, callback);
-                        } else {
-                            show(page(path, query, visitor), response, callback);
-                        }
-                    }));
+            PageFields query = PageFields.of(RequestTarget.of(request).query());
+            if (!refuses(path, query, response, callback)) {
+                doorkeeper.admit(
+                        request,
+                        response,
+                        callback,
+                        visitor -> PageSender.later(request, response, callback, () -> {
+                            if (AcceptHeader.follows(request.getHeaders())) {
+                                live.follow(updates(path, query, visitor), request, response, callback);
+                            } else {
+                                prepare(path);
+                                pages.build(() -> framed(page(path, query, visitor)), response, callback);
+                            }
+                        }));
+            }
         } else if (cors.isForeign(request)) {
             PlainText.sendAndClose(403, Cors.refusal(request) + "\n", response, callback);
         } else if (path.equals(LOG_OUT)) {
@@ -118,7 +124,9 @@ public final class Console implements AutoCloseable {
                 public void onBody(byte[] body) {
                     String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
                     PageFields form = PageFields.of(FormBody.of(type, body).fields());
-                    take(path, form, request, response, callback);
+                    if (!refuses(path, form, response, callback)) {
+                        take(path, form, request, response, callback);
+                    }
                 }
 
                 @Override
@@ -148,9 +156,9 @@ public final class Console implements AutoCloseable {
                             request,
                             response,
                             callback,
-                            visitor -> later(request, response, callback, () -> {
+                            visitor -> PageSender.later(request, response, callback, () -> {
                                 String error = "Invalid username or password.";
-                                show(entry(visitor, form, 403, name, error), response, callback);
+                                pages.send(framed(entry(visitor, form, 403, name, error)), response, callback);
                             }));
                 }
             });
@@ -161,19 +169,33 @@ public final class Console implements AutoCloseable {
                 request,
                 response,
                 callback,
-                visitor -> later(request, response, callback, () -> {
+                visitor -> PageSender.later(request, response, callback, () -> {
                     switch (writes.carryOut(key, form, visitor)) {
                         // Reloading the page must not write again.
                         case FormAnswer.Done done -> moveOn(done.next(), response, callback);
                         case FormAnswer.Refused refused ->
-                            show(keys.again(key, form, visitor, refused), response, callback);
+                            pages.build(() -> again(key, form, visitor, refused), response, callback);
                     }
                 }));
     }
 
+    /// Rejects a key or field that is too long for a page.
+    private static boolean refuses(String path, PageFields fields, Response response, Callback callback) {
+        Optional<String> excess = fields.excess().or(() -> isKey(path) ? KeyLink.excess(key(path)) : Optional.empty());
+        excess.ifPresent(reason -> PlainText.send(400, reason + "\n", response, callback));
+        return excess.isPresent();
+    }
+
+    // Asking the members can take seconds, which must not delay the pages of keys.
+    private void prepare(String path) {
+        if (path.equals("/")) {
+            overview.now();
+        }
+    }
+
     private ConsolePage page(String path, PageFields query, Visitor visitor) {
         if (path.equals("/")) {
-            ClusterPart cluster = overview.now();
+            ClusterPart cluster = overview.latest();
             String title = cluster.headline() + " – Muster";
             return new ConsolePage(
                     200, assets, title, cluster.headline() + ".", "/", visitor, cluster, null, null, null, null);
@@ -197,9 +219,14 @@ public final class Console implements AutoCloseable {
             }
 
             @Override
+            public void prepare() {
+                Console.this.prepare(path);
+            }
+
+            @Override
             public Optional<PageUpdate> now() {
                 ConsolePage page = page(path, query, visitor);
-                return Optional.of(new PageUpdate(page.title(), page.announcement(), changing.execute(page)));
+                return Optional.of(new PageUpdate(page.title(), page.announcement(), changing, page));
             }
 
             @Override
@@ -209,9 +236,14 @@ public final class Console implements AutoCloseable {
         };
     }
 
-    private void show(ConsolePage page, Response response, Callback callback) {
-        Template template = page.entry() == null ? whole : still;
-        HtmlResponse.answer(page.status(), template.execute(page), response, callback);
+    private Page framed(ConsolePage page) {
+        return new Page(page.status(), page.entry() == null ? whole : still, page);
+    }
+
+    // A live update keeps an open form with its error, but would replace an error without a form.
+    private Page again(Key key, PageFields form, Visitor visitor, FormAnswer.Refused refused) {
+        ConsolePage page = keys.again(key, form, visitor, refused);
+        return new Page(page.status(), page.refused() == null ? whole : still, page);
     }
 
     private static void moveOn(String address, Response response, Callback callback) {
@@ -219,16 +251,6 @@ public final class Console implements AutoCloseable {
         response.getHeaders().put(HttpHeader.LOCATION, address);
         response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
         response.write(true, null, callback);
-    }
-
-    private static void later(Request request, Response response, Callback callback, Runnable task) {
-        Thread.ofVirtual().name("page").start(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                Response.writeError(request, response, callback, e);
-            }
-        });
     }
 
     private static boolean isKey(@Nullable String path) {
