@@ -21,6 +21,10 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
                 warnings.accept(reason + "; only client certificates and v2 authentication restrict access");
             }
         });
+        if (origin.version() >= 304 && config.clients().v2() && !config.v2Requested()) {
+            warnings.accept("the v2 API is served, which etcd " + origin.versionText() + " did only with --enable-v2;"
+                    + " set --enable-v2=true to confirm, or --enable-v2=false to close it");
+        }
         origin.v3Warning(config.dataDir()).ifPresent(warnings);
     }
 }

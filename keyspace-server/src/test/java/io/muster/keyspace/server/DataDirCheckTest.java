@@ -95,7 +95,8 @@ class DataDirCheckTest {
     void aDirectoryWithV2DataStartsAndReportsV3KeysFromBeforeItsSnapshot() throws Exception {
         OldData.unpack(OldData.OF_ETCD, root);
         data = root.resolve("m2");
-        assertEquals("", takeOver());
+        assertEquals("", takeOver(V2));
+        assertTrue(takeOver().contains("the v2 API is served, which etcd 3.4 did only with --enable-v2"));
         data = root.resolve("m1");
         Files.copy(root.resolve("middle.db"), data.resolve("member/snap/db"));
         assertTrue(takeOver().contains("holds 105 v3 keys and 3 v3 users"));
