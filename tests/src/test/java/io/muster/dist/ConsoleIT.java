@@ -33,6 +33,7 @@ class ConsoleIT extends InBrowser {
     @BeforeAll
     static void start() {
         cluster = StaticCluster.start(List.of(Image.current().program("etcd").toString()), directory, 3);
+        MemberWaits.published(cluster);
         client = cluster.client(0);
         url = cluster.clientUrl(0);
     }
@@ -48,8 +49,10 @@ class ConsoleIT extends InBrowser {
     void membersComeAndGoByThemselves() {
         browser.open(url + "/");
         browser.await("h1", "All 3 members are healthy");
-        assertEquals(1, browser.all(".members .pill").size(), "one leads");
-        assertEquals(3, browser.all(".members dl").size(), "all tell how they are");
+        Eventually.await(
+                "one leader on the page", () -> browser.all(".members .pill").size() == 1);
+        Eventually.await(
+                "the details of all members", () -> browser.all(".members dl").size() == 3);
         browser.pictures(PICTURES, "members");
 
         cluster.process(2).kill();

@@ -38,6 +38,7 @@ class DebianClientIT {
                 List.of(Image.current().program("keyspace-server").toString());
         cluster = StaticCluster.start(program, directory, 3);
         started.add(cluster);
+        MemberWaits.published(cluster);
     }
 
     @AfterAll

@@ -97,6 +97,7 @@ class DiscoveryOnEitherIT {
             }
             nodes.forEach(BornMember::awaitHealthy);
             for (BornMember node : nodes) {
+                MemberWaits.published(node.client());
                 Set<String> met = new TreeSet<>();
                 node.client()
                         .get("/v2/members")

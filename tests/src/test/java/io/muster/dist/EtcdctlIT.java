@@ -70,6 +70,8 @@ class EtcdctlIT {
                     Map.of("ETCDCTL_ENDPOINTS", at.client(0), "LC_ALL", "POSIX"),
                     List.of(
                             etcdctl(),
+                            "--timeout=20s",
+                            "--total-timeout=30s",
                             "exec-watch",
                             "--recursive",
                             "--after-index",
@@ -271,6 +273,7 @@ class EtcdctlIT {
 
     private static void awaitHealthy(Addresses at, int member) {
         Eventually.await("m" + member + " to be healthy", LIMIT, new V2Client(at.client(member))::healthy);
+        MemberWaits.published(new V2Client(at.client(member)));
     }
 
     private Command run(Map<String, String> variables, String... arguments) {

@@ -45,6 +45,7 @@ class GracefulStopIT {
                 "--heartbeat-interval=500",
                 "--election-timeout=" + ELECTION.toMillis());
         try (StaticCluster cluster = StaticCluster.start(program, directory, 3)) {
+            MemberWaits.published(cluster);
             int old = cluster.leader();
             long term = term(cluster.client(old));
             List<Thread> writers = startWriters(cluster);

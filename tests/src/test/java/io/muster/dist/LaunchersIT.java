@@ -94,6 +94,7 @@ class LaunchersIT {
         String etcdctl = image.program("etcdctl").toString();
         try (StaticCluster cluster =
                 StaticCluster.start(List.of(image.program("etcd").toString()), directory, 1)) {
+            MemberWaits.published(cluster);
             String endpoint = "--endpoints=" + cluster.clientUrl(0);
             Command imported = Command.run(
                     directory,

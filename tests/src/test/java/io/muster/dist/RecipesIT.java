@@ -71,6 +71,7 @@ class RecipesIT {
                         "--advertise-client-urls=http://127.0.0.1:" + member))) {
             V2Client client = new V2Client("http://127.0.0.1:" + member);
             Eventually.await("the member", LIMIT, () -> client.get("/health").ok());
+            MemberWaits.published(client);
             prepare(nginx, front);
             wrapEtcdctl();
             try {

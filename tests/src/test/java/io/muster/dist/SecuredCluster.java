@@ -163,6 +163,15 @@ final class SecuredCluster implements AutoCloseable {
                     member.requireAlive();
                     return http.send(health, BodyHandlers.ofString()).body().contains("true");
                 });
+                HttpRequest list = HttpRequest.newBuilder(URI.create(clientUrl(i) + "/v2/members"))
+                        .build();
+                Eventually.await(
+                        "m" + i + " to list the client URLs of all members",
+                        LIMIT,
+                        () -> http.send(list, BodyHandlers.ofString()).body(),
+                        body -> IntStream.range(0, SIZE)
+                                .mapToObj(this::clientUrl)
+                                .allMatch(body::contains));
             }
         }
     }

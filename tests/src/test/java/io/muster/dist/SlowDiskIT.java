@@ -34,6 +34,7 @@ class SlowDiskIT {
                 "--heartbeat-interval=150",
                 "--election-timeout=1500");
         try (StaticCluster cluster = StaticCluster.start(program, directory, 3)) {
+            MemberWaits.published(cluster);
             int leader = cluster.leader();
             V2Client client = cluster.client(leader);
             assertTrue(client.set("/a", "1").ok());

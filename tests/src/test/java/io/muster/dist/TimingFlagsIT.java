@@ -28,6 +28,8 @@ class TimingFlagsIT {
     void aGroupWithLongerTimesSendsFewerHeartbeatsAndWaitsLongerForALostLeader() throws IOException {
         try (StaticCluster quick = start("quick", "100", "1000");
                 StaticCluster patient = start("patient", "1000", "15000")) {
+            MemberWaits.published(quick);
+            MemberWaits.published(patient);
             int quickLeader = quick.leader();
             int patientLeader = patient.leader();
             long patientTerm = term(patient.client(patientLeader));
