@@ -54,6 +54,7 @@ class MembershipIT {
                 founders.stream().map(name -> name + "=" + peerUrl(name)).collect(Collectors.joining(","));
         founders.forEach(name -> start(name, cluster, "new"));
         founders.forEach(this::awaitHealthy);
+        urls.forEach(url -> MemberWaits.published(new V2Client(url)));
     }
 
     @AfterEach
@@ -80,9 +81,7 @@ class MembershipIT {
         assertTrue(acknowledged.size() > 100, acknowledged.size() + " writes");
         for (String url : urls) {
             V2Client client = new V2Client(url);
-            // After a quorum read, this member has applied every acknowledged write.
-            Eventually.await("a quorum read on " + url, LIMIT, () -> client.get("/v2/keys/?quorum=true")
-                    .ok());
+            MemberWaits.caughtUp(client);
             for (int i : acknowledged) {
                 assertEquals(
                         "v" + i,
@@ -103,6 +102,8 @@ class MembershipIT {
     private void join(String name, String via) {
         Matcher told = INITIAL_CLUSTER.matcher(etcdctl(via, "member", "add", name, peerUrl(name)));
         assertTrue(told.find());
+        // The newcomer checks its configuration against the list of any member.
+        urls.forEach(url -> MemberWaits.caughtUp(new V2Client(url)));
         start(name, told.group(1), "existing");
         awaitHealthy(name);
         // it counts soon, but not at once: only then may another one go
@@ -187,6 +188,8 @@ class MembershipIT {
 
     private String etcdctl(String via, String... arguments) {
         List<String> command = new ArrayList<>(List.of(etcdctl.toString(), "--endpoints", clientUrl(via)));
+        // Otherwise etcdctl picks a random member, which may lag behind.
+        command.add("--no-sync");
         command.addAll(Tool.ETCDCTL_TIMEOUTS);
         command.addAll(List.of(arguments));
         Command done = Command.run(directory, API, command);
