@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProxyIT {
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final int PLACES = 7;
+    private static final String PROXY = "m6";
     private static final int WRITERS = 2;
     private static final int WRITES_BETWEEN = 30;
 
@@ -43,7 +44,7 @@ class ProxyIT {
     Path directory;
 
     private final int firstPort = Ports.free(2 * PLACES);
-    private final V2Client proxy = new V2Client(clientUrl("m6"));
+    private final V2Client proxy = new V2Client(clientUrl(PROXY));
     private final Map<String, ServerProcess> running = new LinkedHashMap<>();
     private final AtomicInteger next = new AtomicInteger();
     private final Queue<Integer> acknowledged = new ConcurrentLinkedQueue<>();
@@ -63,6 +64,7 @@ class ProxyIT {
                 founders.stream().map(name -> name + "=" + peerUrl(name)).collect(Collectors.joining(","));
         founders.forEach(name -> start(name, cluster, "new"));
         founders.forEach(this::awaitHealthy);
+        founders.forEach(name -> MemberWaits.published(new V2Client(clientUrl(name))));
         ServerProcess standing = startProxy(cluster);
         long from = proxy.set("/load/begin", "x")
                 .json()
@@ -122,6 +124,10 @@ class ProxyIT {
             proxy.postJson("/v2/members", "{\"peerURLs\":[\"" + peerUrl(young) + "\"]}");
             return members().stream().anyMatch(each -> each.toString().contains(peerUrl(young)));
         });
+        // The proxy and the newcomer may ask any member for the list.
+        running.keySet().stream()
+                .filter(name -> !name.equals(PROXY))
+                .forEach(name -> MemberWaits.caughtUp(new V2Client(clientUrl(name))));
         String cluster = members().stream()
                 .map(each -> (each.path("name").asText().isEmpty()
                                 ? young
@@ -146,7 +152,11 @@ class ProxyIT {
 
     private List<JsonNode> members() throws IOException {
         List<JsonNode> members = new ArrayList<>();
-        proxy.get("/v2/members").json().path("members").forEach(members::add);
+        V2Client.Reply reply = proxy.get("/v2/members");
+        if (!reply.ok()) {
+            throw new IOException("no list of members: " + reply);
+        }
+        reply.json().path("members").forEach(members::add);
         return members;
     }
 
@@ -227,8 +237,8 @@ class ProxyIT {
 
     private ServerProcess startProxy(String cluster) {
         ServerProcess standing =
-                launch("m6", cluster, "--proxy=on", "--proxy-failure-wait=1000", "--proxy-refresh-interval=1000");
-        running.put("m6", standing);
+                launch(PROXY, cluster, "--proxy=on", "--proxy-failure-wait=1000", "--proxy-refresh-interval=1000");
+        running.put(PROXY, standing);
         Eventually.await("the proxy", LIMIT, () -> {
             standing.requireAlive();
             return proxy.set("/ready", "x").ok();
