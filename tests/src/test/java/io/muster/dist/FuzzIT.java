@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,8 @@ class FuzzIT {
                         "-Dmuster.image=" + System.getProperty("muster.image"),
                         "io.muster.bench.fuzz.Fuzz",
                         "--ops=5000",
-                        "--seed=1"));
+                        "--seed=1"),
+                Duration.ofMinutes(10));
 
         assertEquals(0, fuzz.exitCode(), fuzz.output() + fuzz.errors());
         assertTrue(fuzz.output().endsWith("5000 operations, no unexplained difference\n"), fuzz.output());
