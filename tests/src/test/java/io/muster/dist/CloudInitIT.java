@@ -50,7 +50,7 @@ class CloudInitIT extends OnSystemdMachines {
         RebootCheck.awaitCluster(members);
 
         assertEquals("configdrive", withDrive.shell("cloud-id"));
-        String list = plain.shell(RebootCheck.ETCDCTL + " member list");
+        String list = RebootCheck.memberList(plain);
         assertTrue(list.contains("peerURLs=http://" + machines.address(2) + ":2380"), list);
         assertTrue(list.contains("name=i-3 peerURLs=http://" + machines.address(3) + ":2380"), list);
         assertEquals(

@@ -11,8 +11,8 @@ final class RebootCheck {
     /// With timeouts that outlast an election on a busy host.
     static final String ETCDCTL = "etcdctl --timeout=30s --total-timeout=60s";
 
-    private static final String CLUSTER = "curl -sfi http://127.0.0.1:2379/v2/keys/ | grep -i '^x-etcd-cluster-id'"
-            + " && " + ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
+    private static final String CLUSTER_ID = "curl -sfi http://127.0.0.1:2379/v2/keys/ | grep -i '^x-etcd-cluster-id'";
+    private static final String MEMBERS = ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
 
     /// Docker rewrites these three at every start, so only their contents count. systemd recreates /etc/mtab.
     private static final String FILES = """
@@ -25,7 +25,7 @@ final class RebootCheck {
     /// @param members all machines of the cluster
     static void run(SystemdMachines machines, List<Container> members) {
         awaitCluster(members);
-        String cluster = members.getFirst().shell(CLUSTER);
+        String cluster = identity(members.getFirst());
         List<Set<String>> before = Concurrently.map(members, RebootCheck::files);
         for (int round = 0; round <= members.size(); round++) {
             List<Container> rebooted = round < members.size() ? List.of(members.get(round)) : members;
@@ -36,7 +36,7 @@ final class RebootCheck {
             awaitCluster(members);
             int lastKey = round;
             Concurrently.forEach(rebooted, machine -> {
-                assertEquals(cluster, machine.shell(CLUSTER), machine.name());
+                assertEquals(cluster, identity(machine), machine.name());
                 for (int key = 0; key <= lastKey; key++) {
                     assertEquals(String.valueOf(key), machine.shell(ETCDCTL + " get --quorum /reboots/" + key));
                 }
@@ -44,6 +44,15 @@ final class RebootCheck {
                         Set.of(), difference(before.get(members.indexOf(machine)), files(machine)), machine.name());
             });
         }
+    }
+
+    /// The sorted members. Waits for a leader, because `member list` prints nothing during an election.
+    static String memberList(Container machine) {
+        return machine.await("the list of members", () -> machine.shell(MEMBERS), list -> !list.isEmpty());
+    }
+
+    private static String identity(Container machine) {
+        return machine.shell(CLUSTER_ID) + "\n" + memberList(machine);
     }
 
     /// Waits until every machine has finished its boot, sees all members healthy and is in the requested state.

@@ -19,7 +19,6 @@ class SystemdClusterIT extends OnSystemdMachines {
     private static final String AGENT = "/opt/muster/bin/node-agent";
 
     private static final String ETCDCTL = RebootCheck.ETCDCTL;
-    private static final String MEMBERS = ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
 
     /// The drop-ins of this boot, its services and when they were started.
     private static final String STATE = "find /run/systemd/system -type f -printf '%p %T@\\n' | sort;"
@@ -183,7 +182,7 @@ class SystemdClusterIT extends OnSystemdMachines {
 
     /// It is started again and again, to no effect but the original's advice.
     private static void aMachineThatLostItsDataBeginsNoSecondCluster(Container machine, Container other) {
-        String known = other.shell(MEMBERS);
+        String known = RebootCheck.memberList(other);
         machine.shell("systemctl stop etcd2.service && mv /var/lib/etcd2 /var/lib/lost"
                 + " && systemctl --no-block start etcd2.service");
 
@@ -191,14 +190,14 @@ class SystemdClusterIT extends OnSystemdMachines {
 
         String journal = machine.shell("journalctl --no-pager -u etcd2");
         assertTrue(journal.contains("has previously registered with discovery service token"), journal);
-        assertEquals(known, other.shell(MEMBERS));
+        assertEquals(known, RebootCheck.memberList(other));
         machine.shell("systemctl stop etcd2.service && rm -r /var/lib/etcd2 && mv /var/lib/lost /var/lib/etcd2"
                 + " && systemctl start etcd2.service");
         machine.await(ETCDCTL + " get --quorum /greeting", "hello"::equals);
     }
 
     private void aMachineTooManyStandsInFrontOfTheOthers(String userData, Container other) {
-        String known = other.shell(MEMBERS);
+        String known = RebootCheck.memberList(other);
         // this one learns its address as on CoreOS
         Map<String, String> files = new HashMap<>(SystemdMachines.configDrive(SIZE + 1, userData));
         files.put("/etc/environment", "COREOS_PRIVATE_IPV4=" + machines.address(SIZE + 1) + "\n");
@@ -206,6 +205,6 @@ class SystemdClusterIT extends OnSystemdMachines {
 
         machine.await(ETCDCTL + " get /greeting", "hello"::equals);
 
-        assertEquals(known, other.shell(MEMBERS));
+        assertEquals(known, RebootCheck.memberList(other));
     }
 }
