@@ -5,14 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.Event;
 import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -42,7 +45,7 @@ class DivergedMemberTest {
             eventually("the other value", () -> cluster.get(follower, "/a", Consistency.LOCAL)
                     .equals("wrong"));
 
-            write(cluster, cluster.awaitLeader(), 2 * SNAPSHOT_COUNT);
+            writeInStep(cluster, follower, 2 * SNAPSHOT_COUNT);
 
             eventually("the member to stop", () -> !cluster.halts().isEmpty());
             assertEquals(1, cluster.halts().size(), cluster.halts()::toString);
@@ -59,6 +62,19 @@ class DivergedMemberTest {
     private static void write(TestCluster cluster, long member, int times) {
         for (int i = 0; i < times; i++) {
             cluster.set(member, "/n", Integer.toString(i));
+        }
+    }
+
+    // A follower that falls behind gets the leader's snapshot, which would repair it.
+    private static void writeInStep(TestCluster cluster, long follower, int times) {
+        for (int i = 0; i < times && cluster.halts().isEmpty(); i++) {
+            String value = Integer.toString(i);
+            if (cluster.set(cluster.awaitLeader(), "/step", value) instanceof Event) {
+                Eventually.polling("the follower to apply a write", Duration.ofMillis(1))
+                        .until(() -> !cluster.halts().isEmpty()
+                                || cluster.get(follower, "/step", Consistency.LOCAL)
+                                        .equals(value));
+            }
         }
     }
 

@@ -148,6 +148,8 @@ class MembershipChangeTest {
         try (TestCluster cluster = TestCluster.start(root, 3, 50)) {
             int written = write(cluster, 1, 0, 10);
             cluster.stop(3);
+            // A change that is forwarded to a stopped leader is lost.
+            cluster.awaitLeader();
             cluster.join(1);
             cluster.join(1);
             remove(cluster, 4, 1);
@@ -168,12 +170,15 @@ class MembershipChangeTest {
             long third = moved % 3 + 1;
             List<String> urls = List.of("http://127.0.0.1:1", "http://127.0.0.1:2");
             assertEquals(MemberVerdict.DONE, cluster.change(leader, new MemberChange.Move(moved, urls)));
-            // A member that catches up from a snapshot does not learn the outcome of its own change. From here on,
-            // every quorum includes the third member, so it cannot fall behind.
-            eventually("the new address", () -> urls.equals(peerUrls(cluster, third, moved)));
+            // A member that catches up from a snapshot does not learn the outcome of its own change. Without the moved
+            // member, whose links stay open, every quorum includes the third one, so it cannot fall behind.
+            cluster.isolate(moved);
             write(cluster, third, 0, 1);
             assertEquals(MemberVerdict.PEER_URL_TAKEN, cluster.change(third, new MemberChange.Move(leader, urls)));
             write(cluster, third, 1, 10);
+            cluster.rejoin(moved);
+            eventually("the last write", () -> cluster.get(moved, "/k10", Consistency.LOCAL)
+                    .equals("v10"));
             for (long id : cluster.ids()) {
                 eventually("the new address", () -> urls.equals(peerUrls(cluster, id, moved)));
                 cluster.stop(id);
