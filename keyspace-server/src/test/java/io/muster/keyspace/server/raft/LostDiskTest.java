@@ -60,7 +60,7 @@ class LostDiskTest {
     /// Its leader was never away, and believes that it has what it acknowledged.
     @Test
     void whoLostItsDiskGetsTheLogAgainFromTheSameLeader() throws IOException {
-        try (TestCluster cluster = TestCluster.start(root, 3)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3)) {
             long leader = cluster.awaitLeader();
             long lost = cluster.awaitFollower();
             cluster.set(lost, "/a", "1");

@@ -67,7 +67,7 @@ class MemberFaultTest {
 
     @Test
     void aMemberThatWasAwayCatchesUpByASnapshot() {
-        try (TestCluster cluster = TestCluster.start(root, 3, 50)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3, 50)) {
             long away = cluster.awaitFollower();
             cluster.stop(away);
             long leader = cluster.awaitLeader();
@@ -91,7 +91,7 @@ class MemberFaultTest {
 
     @Test
     void whatIsAcknowledgedWhileSnapshotsAreTakenSurvivesThemAndARestart() {
-        try (TestCluster cluster = TestCluster.start(root, 3, 20)) {
+        try (TestCluster cluster = TestCluster.startStable(root, 3, 20)) {
             long leader = cluster.awaitLeader();
             List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
             for (int i = 0; i < 500; i++) {

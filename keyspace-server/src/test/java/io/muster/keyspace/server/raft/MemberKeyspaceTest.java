@@ -34,7 +34,7 @@ class MemberKeyspaceTest extends KeyspaceContract {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(root.resolve(Long.toHexString(System.nanoTime())), 3);
+        cluster = TestCluster.startStable(root.resolve(Long.toHexString(System.nanoTime())), 3);
         cluster.awaitLeader();
     }
 
