@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -64,8 +65,10 @@ class BackupTest {
     @Test
     void aSnapshotTakenUnderLoadHasAllThatWasAcknowledgedBeforeItAndBeginsAnotherCluster() throws Exception {
         AtomicInteger acknowledged = new AtomicInteger();
+        // An interrupt would abandon a write, which could then be applied after the second snapshot.
+        AtomicBoolean writing = new AtomicBoolean(true);
         Thread load = Thread.ofVirtual().start(() -> {
-            for (int i = 0; !Thread.currentThread().isInterrupted() && i < 20_000; i++) {
+            for (int i = 0; writing.get() && i < 20_000; i++) {
                 if (put("/load/" + i) != 201) {
                     return;
                 }
@@ -75,7 +78,7 @@ class BackupTest {
         eventually("some writes", () -> acknowledged.get() > 50);
         int before = acknowledged.get();
         byte[] moving = snapshot();
-        load.interrupt();
+        writing.set(false);
         load.join();
         String restored = restored("moving", moving);
         assertTrue(IntStream.range(0, before).allMatch(i -> restored.contains("\"/load/" + i + "\"")));
