@@ -70,7 +70,8 @@ class Walk2014IT {
         assertTrue(curl(registry).contains("\"value\":\"http://127.0.0.1:7002\",\"expiration\":"), curl(registry));
         assertTrue(curl(client(2) + "/v2/keys/testkey", "-XPUT", "-d", "value=hello world")
                 .startsWith("{\"action\":\"set\",\"node\":{\"key\":\"/testkey\",\"value\":\"hello world\","));
-        assertTrue(curl(client(0) + "/v2/keys/testkey").contains("\"value\":\"hello world\""));
+        Eventually.await("the key on the first machine", LIMIT, () -> curl(client(0) + "/v2/keys/testkey")
+                .contains("\"value\":\"hello world\""));
         assertTrue(curl(client(0) + "/v2/keys/?recursive=true").contains("\"key\":\"/testkey\""));
         assertTrue(curl(client(1) + "/v2/keys/_etcd/machines/core0")
                 .contains("\"value\":\"etcd=http%3A%2F%2F127.0.0.1%3A4001\\u0026raft=http%3A%2F%2F127.0.0.1%3A7001\""));

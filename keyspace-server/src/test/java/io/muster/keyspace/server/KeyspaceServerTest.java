@@ -77,7 +77,7 @@ class KeyspaceServerTest {
         assertEquals(List.of("0000000000000001.log"), filesIn(wal));
         assertFalse(Files.exists(dir.resolve("m1/member/wal")));
         start(flags);
-        assertTrue(getOnce(client, "/v2/keys/k59").body().contains("\"value\":\"v\""));
+        assertTrue(getOnce(client, "/v2/keys/k59?quorum=true").body().contains("\"value\":\"v\""));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -159,6 +160,9 @@ class MetricsTest {
         for (int i = 0; i < 20; i++) {
             put("/a");
         }
+        // The member's own proposal must not fall between two readings.
+        Eventually.await(
+                "the member to publish itself", () -> get("/v2/members").contains(URL + port));
         get("/v2/keys/a?quorum=true");
 
         assertEquals(1, value("etcd_server_has_leader"));

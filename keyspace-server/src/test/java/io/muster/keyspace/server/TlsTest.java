@@ -9,6 +9,7 @@ import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -69,6 +70,9 @@ class TlsTest {
         List<Place> places = startThree();
         for (Place place : places) {
             eventually("a leader", () -> put(place, "/a", "1") < 300);
+            // The proxy can only use published client URLs.
+            Eventually.await("the client URLs of all members", () -> servers.members(place).stream()
+                    .noneMatch(member -> member.clientUrls().isEmpty()));
         }
         Place proxy = servers.place("proxy").secured();
         List<String> flags = new ArrayList<>(securityFlags());

@@ -64,7 +64,7 @@ class V04ServerTest {
         assertTrue(registered.path("ttl").asInt() > 604_000, registered.toString());
         eventually("all three count", () -> knows(m0, m0, m1, m2));
         eventually("writes by the last", () -> servers.put(m2, "/testkey", "again") == 200);
-        assertEquals("again", value(m0, "/testkey").path("value").asText());
+        assertEquals("again", value(m0, "/testkey?quorum=true").path("value").asText());
         assertEquals(
                 "etcd=" + encoded(m2.clientUrl()) + "&raft=" + encoded(m2.peerUrl()),
                 value(m0, "/_etcd/machines/m2").path("value").asText());
@@ -84,7 +84,8 @@ class V04ServerTest {
         Place m3 = start("m3", "-discovery", token);
         assertInstanceOf(StandbyServer.class, running.getLast());
         assertEquals(200, servers.put(m3, "/testkey", "by a standby"));
-        assertEquals("by a standby", value(m0, "/testkey").path("value").asText());
+        assertEquals(
+                "by a standby", value(m0, "/testkey?quorum=true").path("value").asText());
         assertEquals(3, servers.members(m0).size());
 
         servers.send("DELETE", new Place("http", "m0", m0.dataDir(), m0.peer(), 0), "/v2/admin/machines/m2", FORM, "");

@@ -91,6 +91,8 @@ class OverloadTest {
                 yes(() -> writer.exchange("GET", "/v2/keys/w?wait=true&waitIndex=1")
                                 .status()
                         == 200));
+        // A watch gives up its place after its response.
+        eventually("all watches to end", yes(() -> metric(writer, "muster_limit_used{limit=\"watches\"}") == 0));
         assertMetric(writer, "muster_limit_used{limit=\"watches\"} 0");
     }
 
