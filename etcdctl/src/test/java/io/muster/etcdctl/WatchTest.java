@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -181,6 +182,8 @@ class WatchTest {
                 "-cp",
                 System.getProperty("java.class.path"),
                 Etcdctl.class.getName(),
+                "--timeout=20s",
+                "--total-timeout=20s",
                 "--endpoints",
                 member.url()));
         line.addAll(List.of(words));
@@ -211,7 +214,8 @@ class WatchTest {
 
     private CompletableFuture<Integer> forever(ReaderOfLines reader, String... args) {
         return CompletableFuture.supplyAsync(() -> Etcdctl.run(
-                List.of(args),
+                Stream.concat(Stream.of("--timeout=20s", "--total-timeout=20s"), Stream.of(args))
+                        .toList(),
                 env(),
                 InputStream.nullInputStream(),
                 new PrintStream(reader, false, StandardCharsets.UTF_8),

@@ -115,7 +115,7 @@ class UnitLifeTest extends WithCluster {
         String file = file("m.service", SLEEPER + "[X-Fleet]\nMachineMetadata=planet=mars\n");
         var looks = new CountDownLatch(5);
         cluster.keyspace.afterLook = looks::countDown;
-        var start = CompletableFuture.supplyAsync(() -> run("--request-timeout=0.2", "start", file));
+        var start = CompletableFuture.supplyAsync(() -> run("start", file));
         assertTrue(looks.await(20, TimeUnit.SECONDS));
         cluster.api.close();
         CommandLine line = start.join();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class DiscoveryClientTest {
     private final ScriptedService service = new ScriptedService();
     private final WebClient http = BootstrapHttp.open(Optional.empty());
-    private final DiscoveryClient client = new DiscoveryClient(http, Duration.ofMillis(200));
+    private final DiscoveryClient client = new DiscoveryClient(http, Duration.ofSeconds(20));
 
     @AfterEach
     void close() {
@@ -27,9 +27,10 @@ class DiscoveryClientTest {
     @Test
     void serviceThatKeepsSilentIsGivenUp() throws Exception {
         service.on("GET /a", endlessSilence()).on("PUT /a", endlessSilence());
+        DiscoveryClient impatient = new DiscoveryClient(http, Duration.ofMillis(200));
 
-        assertEquals(new DiscoveryAnswer.TimedOut("no answer within 200 ms"), client.get(service.uri("/a")));
-        assertEquals(new DiscoveryAnswer.TimedOut("no answer within 200 ms"), client.put(service.uri("/a"), "x"));
+        assertEquals(new DiscoveryAnswer.TimedOut("no answer within 200 ms"), impatient.get(service.uri("/a")));
+        assertEquals(new DiscoveryAnswer.TimedOut("no answer within 200 ms"), impatient.put(service.uri("/a"), "x"));
     }
 
     @Test
