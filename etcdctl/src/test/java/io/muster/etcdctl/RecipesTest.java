@@ -61,8 +61,10 @@ class RecipesTest {
 
     @Test
     void aLostLockEndsTheProgram() throws Exception {
-        CompletableFuture<CommandLine> locked = inBackground("lock", "--ttl", "3", "job", "sleep", "60");
-        awaitPlaces(1);
+        CompletableFuture<CommandLine> locked =
+                inBackground("lock", "--ttl", "3", "job", "sh", "-c", say("held") + "; exec sleep 60");
+        // The entry exists before the lock is held.
+        Eventually.await("the command to run", () -> Files.exists(directory.resolve("told")));
         etcdctl("rm", "--recursive", "/locks/job");
 
         CommandLine ended = locked.get();
