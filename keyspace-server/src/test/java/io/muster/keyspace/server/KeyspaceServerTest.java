@@ -68,12 +68,18 @@ class KeyspaceServerTest {
         Path wal = dir.resolve("elsewhere");
         flags.addAll(List.of("--snapshot-count=10", "--max-snapshots=3", "--wal-dir=" + wal));
         KeyspaceServer server = start(flags);
-        for (int i = 0; i < 60; i++) {
-            put(client, "/v2/keys/k" + i, "v");
+        Path snapshots = dir.resolve("m1/member/snap");
+        for (int first = 0; first < 60; first += 10) {
+            List<String> before = filesIn(snapshots);
+            for (int i = first; i < first + 10; i++) {
+                put(client, "/v2/keys/k" + i, "v");
+            }
+            // Snapshots are saved in the background, and a newer one replaces one that still waits.
+            Eventually.await("another snapshot", () -> !before.containsAll(filesIn(snapshots)));
         }
         server.close();
 
-        assertEquals(3, filesIn(dir.resolve("m1/member/snap")).size());
+        assertEquals(3, filesIn(snapshots).size());
         assertEquals(List.of("0000000000000001.log"), filesIn(wal));
         assertFalse(Files.exists(dir.resolve("m1/member/wal")));
         start(flags);
