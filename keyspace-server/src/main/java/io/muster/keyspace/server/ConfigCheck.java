@@ -115,7 +115,7 @@ final class ConfigCheck {
         List<String> differences = new ArrayList<>(List.of(
                 "the v3 API is not served",
                 "Muster and etcd members cannot form one cluster; stop all etcd members before the first start"));
-        if (config.clients().v2()) {
+        if (config.clients().v2() && !config.v2Requested()) {
             differences.add("the v2 API is served, which etcd 3.4 and later do only with --enable-v2");
         }
         differences.addAll(StartLog.pages(config.clients()));

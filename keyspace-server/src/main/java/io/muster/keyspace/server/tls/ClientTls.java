@@ -98,12 +98,22 @@ public final class ClientTls {
         return engine;
     }
 
+    /// The engine of a connection for which Jetty knows no host. The certificate must match `localhost`.
+    public SSLEngine unixSocketEngine() {
+        return engine("localhost", 0);
+    }
+
     /// The same settings for Jetty's client.
     public SslContextFactory.Client forJetty() {
         SslContextFactory.Client factory = new SslContextFactory.Client() {
             @Override
             public SSLEngine newSSLEngine(String host, int port) {
                 return engine(host, port);
+            }
+
+            @Override
+            public SSLEngine newSSLEngine() {
+                return unixSocketEngine();
             }
         };
         factory.setSslContext(context());
