@@ -1,5 +1,6 @@
 # Sourced after launch.sh by bin/etcdctl, and by the build when it makes the command's archive: what the command runs on.
-jvm_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
+# The stack is for exports and imports of 1,000 levels.
+jvm_options="-Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
 archive=$home/cds/etcdctl.jsa
 
 # A short class path starts faster. Offline commands need every library; the archive still matches, because the longer

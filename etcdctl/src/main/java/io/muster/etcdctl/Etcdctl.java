@@ -29,8 +29,10 @@ public final class Etcdctl {
 
     private final Map<String, String> env;
     private final Terminal terminal;
+    private final boolean ownsProcess;
 
-    private Etcdctl(Map<String, String> env, Terminal terminal) {
+    private Etcdctl(Map<String, String> env, Terminal terminal, boolean ownsProcess) {
+        this.ownsProcess = ownsProcess;
         this.env = env;
         this.terminal = terminal;
     }
@@ -39,7 +41,7 @@ public final class Etcdctl {
         prepareNumbers();
         StandardOutput output = StandardOutput.install(false);
         PrintStream err = stream(FileDescriptor.err);
-        int code = run(List.of(args), System.getenv(), System.in, System.out, err);
+        int code = run(List.of(args), System.getenv(), System.in, System.out, err, true);
         // All output is flushed. `exit` would first look for a logger.
         Runtime.getRuntime().halt(output.exitCode(code));
     }
@@ -51,18 +53,30 @@ public final class Etcdctl {
         });
     }
 
-    /// Runs one command line.
+    /// Runs one command line inside another program. An interrupt stands for SIGTERM.
     ///
     /// @param args without the program's name
     /// @param env the source of `ETCDCTL_*` variables
     /// @return the exit code
     public static int run(
             List<String> args, Map<String, String> env, InputStream in, PrintStream out, PrintStream err) {
+        return run(args, env, in, out, err, false);
+    }
+
+    private static int run(
+            List<String> args,
+            Map<String, String> env,
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            boolean ownsProcess) {
         Terminal terminal = new Terminal(in, out, err, Palette.ofProcess());
         try {
-            return new Etcdctl(env, terminal).perform(args).number();
+            return new Etcdctl(env, terminal, ownsProcess).perform(args).number();
         } catch (CommandFailure e) {
-            terminal.printError(e.lines());
+            if (!e.lines().isEmpty()) {
+                terminal.printError(e.lines());
+            }
             return e.code().number();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -82,7 +96,9 @@ public final class Etcdctl {
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
-            return incorrectUsage(e, Help.program(), "-timeout");
+            return isV3(args)
+                    ? new V3Commands(env, terminal).perform(args)
+                    : incorrectUsage(e, Help.program(), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
             return show(VERSION);
@@ -93,8 +109,15 @@ public final class Etcdctl {
         }
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
-            default -> verb(line, words, VerbTable.ALL, "");
+            default ->
+                Verb.named(words.getFirst(), VerbTable.ALL) == null && isV3(args)
+                        ? new V3Commands(env, terminal).perform(args)
+                        : verb(line, words, VerbTable.ALL, "");
         };
+    }
+
+    private boolean isV3(List<String> args) {
+        return !env.containsKey("ETCDCTL_API") && V3Commands.knows(args);
     }
 
     private ExitCode verb(Arguments globals, List<String> words, List<Verb> verbs, String path)
@@ -141,7 +164,7 @@ public final class Etcdctl {
                 || (subcommand instanceof Subcommand.Watch watch && watch.cursor() != null)) {
             Output.requireKnown(options.output());
         }
-        return new Session(options, terminal).perform(subcommand);
+        return new Session(options, terminal, ownsProcess).perform(subcommand);
     }
 
     private ExitCode help(List<String> words) {

@@ -41,7 +41,7 @@ record StoredKeys(Path dataDir, Backup backup) {
         return branch(backup.keys(), 0, now);
     }
 
-    private static Subtree.Branch branch(Tree.Directory directory, long ttl, Instant now) {
+    static Subtree.Branch branch(Tree.Directory directory, long ttl, Instant now) {
         Map<String, Subtree> children = new TreeMap<>(Key.NAME_ORDER);
         directory.children().forEach((name, child) -> {
             Instant end = child.expiration();

@@ -49,6 +49,7 @@ class ImportExportTest {
         fill();
         assertEquals(List.of(JSON.split("\n")), etcdctl("export").out().lines().toList());
         assertEquals("""
+                /path: /app
                 empty: {}
                 lock:
                   /value: me
@@ -70,7 +71,7 @@ class ImportExportTest {
                 + /copy/odd
                 imported 4 keys, 0 already have their value
                 """, etcdctl("import", file, "/copy").out());
-        assertEquals(JSON, etcdctl("export", "/copy").out());
+        assertEquals(JSON, etcdctl("export", "/copy").out().replace("  \"/path\" : \"/copy\",\n", ""));
     }
 
     @Test
@@ -174,7 +175,7 @@ class ImportExportTest {
                 "+ /_h/b\n+ /a\nimported 2 keys, 0 already have their value\n",
                 etcdctl("import", "--snap", file, "--hidden", "/_h/b").out());
         assertEquals(
-                "+ /_h/b\n+ /_h/c\nimported 2 keys, 1 already have their value\n",
+                "+ /_h/c\nimported 1 keys, 2 already have their value\n",
                 etcdctl("import", "--snap", file, "--hidden", "/_h/b", "--hidden", "/_h/c")
                         .out());
     }

@@ -149,8 +149,127 @@ class RecipesTest {
 
         CommandLine refused = etcdctl("queue", "pop", "jobs", "true");
         assertEquals(1, refused.exitCode());
-        assertTrue(refused.err().contains("ETCD_QUEUE_VALUE would contain a NUL byte"), refused.err());
+        assertTrue(refused.err().contains(": ETCD_QUEUE_VALUE would contain a NUL byte"), refused.err());
         assertEquals(new CommandLine(0, "a\0b\n", ""), etcdctl("queue", "pop", "jobs"));
+    }
+
+    @Test
+    void givesUpWaitingLikeFlock() {
+        etcdctl("mk", "--in-order", "--ttl", "100", "/locks/job", "other");
+        for (String options : List.of("-n", "--nb", "-w0", "-w 0.05", "-w.05", "--wait=50ms")) {
+            CommandLine refused = etcdctl(("lock job " + options + " false").split(" ", -1));
+            assertEquals(1, refused.exitCode(), options);
+            assertTrue(refused.err().contains("gave up waiting: other has /locks/job/"), refused.err());
+        }
+        assertEquals(new CommandLine(0, "", ""), etcdctl("lock", "-n", "-E0", "job", "false"));
+        assertEquals(1, etcdctl("ls", "/locks/job").out().lines().count());
+        assertEquals(0, etcdctl("lock", "-n", "free", "true").exitCode());
+        assertEquals(
+                75, etcdctl("queue", "pop", "-w", "0.05", "-E", "75", "jobs").exitCode());
+        assertEquals(
+                9,
+                etcdctl("register", "-n", "-E9", "--check", "false", "web", "a:1")
+                        .exitCode());
+        assertTrue(etcdctl("lock", "-w", "soon", "job").out().contains("needs seconds such as 5 or 0.5"));
+        assertTrue(etcdctl("lock", "-E256", "job").err().contains("use 0 to 255"));
+    }
+
+    @Test
+    void optionsMayFollowTheName() {
+        assertEquals(0, etcdctl("lock", "job", "--ttl", "500", "true").exitCode());
+        assertTrue(member.requests().stream().anyMatch(request -> request.contains(" ttl=500&")));
+    }
+
+    @Test
+    void lockSurvivesFailuresInEveryPhase() {
+        member.fail("GET /v2/members", 1);
+        member.loseResponse("POST /v2/keys/locks/job", () -> {});
+        member.fail("GET /v2/keys/locks/job", 1);
+        member.fail("DELETE /v2/keys/locks/job/00000000000000000002", 1);
+
+        assertEquals(
+                7,
+                etcdctl("lock", "-n", "--ttl", "600", "job", "sh", "-c", "exit 7")
+                        .exitCode());
+        assertEquals("", etcdctl("ls", "/locks/job").out());
+    }
+
+    @Test
+    void pushAddsOneItemDespiteFailures() {
+        member.loseResponse("PUT /v2/keys/queues/a/0", () -> {});
+        member.fail("PUT /v2/keys/queues/b/0", 2);
+        for (String queue : List.of("a", "b")) {
+            CommandLine pushed = etcdctl("queue", "push", queue, "x");
+            assertEquals("x\n", pushed.out(), pushed.err());
+            assertEquals("x\n", etcdctl("queue", "pop", "-n", queue).out());
+            assertEquals("", etcdctl("ls", "/queues/" + queue).out());
+        }
+    }
+
+    @Test
+    void pushDoesNotRepeatAValueThatWasPoppedBeforeItsResponseWasLost() {
+        CompletableFuture<String> popped = new CompletableFuture<>();
+        member.loseResponse(
+                "PUT /v2/keys/queues/jobs/0",
+                () -> popped.complete(etcdctl("queue", "pop", "jobs").out()));
+
+        assertEquals("x\n", etcdctl("queue", "push", "jobs", "x").out());
+        assertEquals("x\n", popped.join());
+        assertEquals("", etcdctl("ls", "/queues/jobs").out());
+    }
+
+    @Test
+    void popSurvivesLostResponses() {
+        etcdctl("queue", "push", "jobs", "x");
+        member.loseResponse("PUT /v2/keys/queues/jobs/_taken", () -> {});
+        member.loseResponse("DELETE /v2/keys/queues/jobs/0", () -> {});
+
+        CommandLine popped = etcdctl("queue", "pop", "-n", "--ttl", "600", "jobs");
+        assertEquals("0 x\n", popped.exitCode() + " " + popped.out(), popped.err());
+        assertEquals("", etcdctl("ls", "/queues/jobs").out());
+    }
+
+    @Test
+    void failedValueMovesToTheEnd() {
+        etcdctl("queue", "push", "jobs", "bad");
+        etcdctl("queue", "push", "jobs", "good");
+        String failing = say("$ETCD_QUEUE_VALUE") + "; exit 3";
+        etcdctl("queue", "pop", "--keep-order", "jobs", "sh", "-c", failing);
+        etcdctl("queue", "pop", "jobs", "sh", "-c", failing);
+
+        assertEquals(List.of("bad", "bad"), told());
+        assertEquals("good\n", etcdctl("queue", "pop", "jobs").out());
+        assertEquals("bad\n", etcdctl("queue", "pop", "jobs").out());
+    }
+
+    @Test
+    void largeValueBlocksNobodyAndFitsStandardInput() {
+        String large = "é".repeat(100_000);
+        etcdctl("queue", "push", "jobs", large);
+        etcdctl("queue", "push", "jobs", "next");
+
+        CommandLine refused = etcdctl("queue", "pop", "jobs", "true");
+        assertEquals(1, refused.exitCode());
+        assertTrue(
+                refused.err().matches("/queues/jobs/\\d+: the value is too large .*200000 bytes.*--stdin\n"),
+                refused.err());
+        assertEquals("next\n", etcdctl("queue", "pop", "jobs").out());
+        assertEquals(
+                0,
+                etcdctl("queue", "pop", "--stdin", "jobs", "sh", "-c", "cat >" + directory + "/told")
+                        .exitCode());
+        assertEquals(List.of(large), told());
+    }
+
+    @Test
+    void registeredUrlIsOneKey() throws InterruptedException {
+        Thread register = Thread.ofPlatform().start(() -> etcdctl("register", "web", "http://a:1/x"));
+        String key = "/services/web/http:%2F%2Fa:1%2Fx";
+        Eventually.await("the registration", () -> etcdctl("get", key).out().equals("http://a:1/x\n"));
+        register.interrupt();
+        register.join();
+
+        assertEquals("", etcdctl("ls", "/services/web").out());
     }
 
     private String say(String text) {
