@@ -37,10 +37,16 @@ record HoldVerbs(
     private static final int TTL_SECONDS_MAX = 86_400;
     static final Flag TTL = Flag.number("ttl", "TTL in seconds of the lock, leadership, claim or registration")
             .withDefault("10");
+    static final Flag NONBLOCK =
+            new Flag(List.of("nonblock", "nb", "n"), Flag.Kind.SWITCH, "", "fail instead of waiting");
+    static final Flag WAIT =
+            new Flag(List.of("wait", "w"), Flag.Kind.SECONDS, "", "fail after waiting this many seconds");
+    static final Flag CONFLICT = Flag.number("conflict-exit-code", "exit code when -n or -w gives up")
+            .withLetter("E")
+            .withDefault("1");
     static final Flag IGNORE_CHILDREN =
             Flag.toggle("ignore-children", "release when the program exits, even if processes it started still run");
-    private static final List<Flag> FLAGS =
-            List.of(TTL, WaitLimit.NONBLOCK, WaitLimit.WAIT, WaitLimit.CONFLICT, IGNORE_CHILDREN);
+    private static final List<Flag> FLAGS = List.of(TTL, NONBLOCK, WAIT, CONFLICT, IGNORE_CHILDREN);
 
     static final Verb LOCK = new Verb.Leaf(
             "lock",

@@ -28,9 +28,9 @@ final class QueueVerbs {
                             "<queue> [program] [arguments...]",
                             List.of(
                                     HoldVerbs.TTL,
-                                    WaitLimit.NONBLOCK,
-                                    WaitLimit.WAIT,
-                                    WaitLimit.CONFLICT,
+                                    HoldVerbs.NONBLOCK,
+                                    HoldVerbs.WAIT,
+                                    HoldVerbs.CONFLICT,
                                     HoldVerbs.IGNORE_CHILDREN,
                                     STDIN,
                                     KEEP_ORDER),

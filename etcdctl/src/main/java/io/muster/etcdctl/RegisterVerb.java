@@ -24,7 +24,7 @@ record RegisterVerb(Key key, String address, String check, Duration ttl, WaitLim
             "register",
             "register a service address until interrupted",
             "<service> <address>",
-            List.of(CHECK, HoldVerbs.TTL, WaitLimit.NONBLOCK, WaitLimit.WAIT, WaitLimit.CONFLICT),
+            List.of(CHECK, HoldVerbs.TTL, HoldVerbs.NONBLOCK, HoldVerbs.WAIT, HoldVerbs.CONFLICT),
             RegisterVerb::read);
 
     private static Subcommand read(Arguments line, Terminal terminal) throws CommandFailure {

@@ -4,9 +4,7 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
 import java.time.Duration;
-import java.util.List;
 
 /// How long a command waits for its turn, with the options of flock(1).
 ///
@@ -14,25 +12,17 @@ import java.util.List;
 /// @param immediate whether the command does not wait at all
 /// @param conflict the exit code after giving up
 record WaitLimit(Deadline end, boolean immediate, ExitCode conflict) {
-    static final Flag NONBLOCK =
-            new Flag(List.of("nonblock", "nb", "n"), Flag.Kind.SWITCH, "", "fail instead of waiting");
-    static final Flag WAIT =
-            new Flag(List.of("wait", "w"), Flag.Kind.SECONDS, "", "fail after waiting this many seconds");
-    static final Flag CONFLICT = Flag.number("conflict-exit-code", "exit code when -n or -w gives up")
-            .withLetter("E")
-            .withDefault("1");
-
     static WaitLimit read(Arguments line) throws CommandFailure {
-        long code = line.number(CONFLICT);
+        long code = line.number(HoldVerbs.CONFLICT);
         if (code < 0 || code > 255) {
             throw CommandFailure.error(
                     ExitCode.BAD_ARGUMENTS, "invalid --conflict-exit-code " + code + ": use 0 to 255");
         }
         ExitCode conflict = new ExitCode((int) code);
-        if (!line.isSet(NONBLOCK) && !line.isGiven(WAIT)) {
+        if (!line.isSet(HoldVerbs.NONBLOCK) && !line.isGiven(HoldVerbs.WAIT)) {
             return new WaitLimit(Deadline.NONE, false, conflict);
         }
-        Duration time = line.isSet(NONBLOCK) ? Duration.ZERO : line.seconds(WAIT);
+        Duration time = line.isSet(HoldVerbs.NONBLOCK) ? Duration.ZERO : line.seconds(HoldVerbs.WAIT);
         return new WaitLimit(Deadline.in(time), time.isZero(), conflict);
     }
 
