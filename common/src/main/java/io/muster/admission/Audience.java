@@ -4,6 +4,8 @@ package io.muster.admission;
 public enum Audience {
     /// Every client that can connect.
     ANYONE,
+    /// Every client too, but the port identifies it: what the route shows depends on the user.
+    ANYONE_IDENTIFIED,
     /// Users and guests with permission for the key. The route checks each key against the identified caller.
     KEY_USERS,
     /// Clients that name a discovery token. The route serves only that token's keys.
@@ -11,6 +13,6 @@ public enum Audience {
     /// Whoever the member behind a proxy admits.
     UPSTREAM_USERS,
     /// The port's administrator: root while authentication is enabled, or the holder of the port's secret. Other
-    /// callers are rejected before their body is read.
+    /// callers never reach the route, and their bodies are discarded.
     ADMIN
 }

@@ -1,7 +1,11 @@
 package io.muster.admission;
 
+import java.time.Duration;
+
 /// One request's share of a [Budget]. Thread-safe, so a request may end while its work still runs.
 public final class Reservation implements AutoCloseable {
+
+    private static final Duration PAUSE = Duration.ofMillis(100);
 
     private final Budget budget;
 
@@ -20,6 +24,25 @@ public final class Reservation implements AutoCloseable {
         }
         held += units;
         return true;
+    }
+
+    /// Like [#grow], but waits for other requests to release units. For virtual threads.
+    public boolean growWithin(long units, Duration timeout) throws InterruptedException {
+        long start = System.nanoTime();
+        while (System.nanoTime() - start < timeout.toNanos()) {
+            if (budget.used() + units <= budget.most() && grow(units)) {
+                return true;
+            }
+            if (isClosed()) {
+                return false;
+            }
+            Thread.sleep(PAUSE);
+        }
+        return grow(units);
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     /// Releases some of the units, at most those that it holds.

@@ -2,7 +2,6 @@ package io.muster.discovery;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
-import io.javalin.http.NotFoundResponse;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.edge.AnsweredCall;
@@ -20,18 +19,22 @@ import io.muster.discovery.edge.RequestLimits;
 import io.muster.discovery.http.Metrics;
 import io.muster.discovery.http.PlainResponse;
 import io.muster.discovery.http.ServiceApi;
+import io.muster.discovery.http.ServiceGatekeeper;
 import io.muster.discovery.http.TokenAdminApi;
 import io.muster.discovery.http.TokenRouter;
+import io.muster.discovery.http.TokenRoutes;
 import io.muster.discovery.http.TokenStatusApi;
 import io.muster.discovery.page.NewTokenForm;
 import io.muster.discovery.page.PageHandler;
 import io.muster.discovery.registry.Registry;
+import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.v3.V3Api;
 import io.muster.grpc.GrpcPort;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.server.web.Routes;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -63,6 +66,7 @@ public final class DiscoveryServer implements AutoCloseable {
     private final Registry registry;
     private final RegistryMaintenance maintenance;
     private final PageHandler pages;
+    private final TokenRoutes keys;
     private final PortUsage usage;
     private final GracefulShutdown shutdown;
     private final ProxyHeaders proxies;
@@ -85,16 +89,22 @@ public final class DiscoveryServer implements AutoCloseable {
         metrics.show("data-bytes", registry::dataBytes, config.capacity().dataBytes());
         this.usage = PortUsage.ofPort(config.edge().port().ofClients(), metrics.meters());
         PublicUrl urls = new PublicUrl(config.host(), listeners::url);
-        ServiceApi tokens = new ServiceApi(registry, metrics, urls, config.permissive());
         this.pages = new PageHandler(
-                new NewTokenForm(registry, config.permissive(), metrics),
-                registry,
-                urls,
-                usage.responseBytes,
-                new TokenRouter(backend, registry, tokens, metrics));
+                new NewTokenForm(registry, config.permissive(), metrics), registry, urls, usage.responseBytes);
+        this.keys = new TokenRoutes(backend, registry, usage, metrics);
         RequestLimits limits = config.edge().limits();
-        NewTokenLimiter newTokens =
-                new NewTokenLimiter(limits.newTokens(), metrics.meters(), new NewTokenQueue(limits, pages));
+        Routes routes = new Routes("discovery", new ServiceGatekeeper(config.admin()));
+        pages.addTo(routes, limits.body());
+        if (config.admin().isPresent()) {
+            new TokenAdminApi(registry).addTo(routes, limits.body());
+        }
+        new TokenStatusApi(registry, urls, clock).addTo(routes, limits.body());
+        keys.addTo(routes, limits.body());
+        new ServiceApi(registry, metrics, urls, config.permissive()).addTo(routes, limits.body());
+        NewTokenLimiter newTokens = new NewTokenLimiter(
+                limits.newTokens(),
+                metrics.meters(),
+                new NewTokenQueue(limits, new TokenRouter(routes, usage, metrics)));
         RequestLimiter requests = new RequestLimiter(limits, metrics.meters(), newTokens);
         ConnectionLimiter connections = new ConnectionLimiter(usage, config.edge(), metrics.meters(), requests);
         this.shutdown = new GracefulShutdown(metrics.meters(), connections);
@@ -106,8 +116,7 @@ public final class DiscoveryServer implements AutoCloseable {
         });
         this.v3 = new V3Api(backend, registry, entrance::countNewToken);
         this.grpc = new GrpcPort(v3::services, grpcLimits(config.edge()), entrance);
-        this.javalin = Javalin.create(javalinConfig ->
-                configure(javalinConfig, config, tokens, new TokenStatusApi(registry, urls, clock), clock));
+        this.javalin = Javalin.create(javalinConfig -> configure(javalinConfig, config, clock));
     }
 
     /// Runs a server until SIGTERM or SIGINT.
@@ -166,6 +175,7 @@ public final class DiscoveryServer implements AutoCloseable {
             interrupted = true;
         }
         javalin.stop();
+        keys.close();
         grpc.close();
         v3.close();
         maintenance.close();
@@ -210,12 +220,7 @@ public final class DiscoveryServer implements AutoCloseable {
                 config.capacity().valueBytes());
     }
 
-    private void configure(
-            JavalinConfig javalin,
-            DiscoveryConfig config,
-            ServiceApi tokens,
-            TokenStatusApi status,
-            InstantSource clock) {
+    private void configure(JavalinConfig javalin, DiscoveryConfig config, InstantSource clock) {
         EdgeConfig edge = config.edge();
         HttpServerSetup.apply(javalin);
         listeners.serve(javalin, usage, grpc::connect);
@@ -224,9 +229,6 @@ public final class DiscoveryServer implements AutoCloseable {
             server.setHandler(shutdown);
             edge.accessLog().writer(System.out::println, clock).ifPresent(server::setRequestLog);
         });
-        tokens.addTo(javalin.routes);
-        status.addTo(javalin.routes);
-        config.admin().ifPresent(admin -> new TokenAdminApi(registry, admin).addTo(javalin.routes));
-        javalin.routes.exception(NotFoundResponse.class, (_, context) -> PlainResponse.notFound(context));
+        javalin.routes.exception(RegistryUnavailable.class, PlainResponse::unavailable);
     }
 }

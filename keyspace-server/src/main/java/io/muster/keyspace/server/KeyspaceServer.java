@@ -241,7 +241,8 @@ public final class KeyspaceServer implements RunningServer {
         PeerPort peerPort = new PeerPort(
                 listen,
                 tls.toPeers(),
-                config.clients().v2() ? cluster -> new MachinePeerApi(cluster, changeable) : null);
+                config.clients().v2() ? cluster -> new MachinePeerApi(cluster, changeable) : null,
+                config.clients().limits().patience());
         try {
             return Member.start(
                     new MemberSettings(

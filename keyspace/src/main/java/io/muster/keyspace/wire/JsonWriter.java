@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -99,11 +100,11 @@ public final class JsonWriter {
     /// A list, whose items `write` writes one by one.
     public <T> JsonWriter list(List<T> items, BiConsumer<JsonWriter, T> write) {
         raw("[");
-        for (int i = 0; i < items.size(); i++) {
-            if (i > 0) {
+        for (Iterator<T> each = items.iterator(); each.hasNext(); ) {
+            write.accept(this, each.next());
+            if (each.hasNext()) {
                 out.octet(',');
             }
-            write.accept(this, items.get(i));
         }
         return raw("]");
     }

@@ -100,6 +100,9 @@ final class FanoutLane implements AutoCloseable {
             delivery.watch().finish();
             return;
         }
+        if (delivery.watch().relays(event, dialect)) {
+            return;
+        }
         if (!isEncoded(event)) {
             encoded = dialect.body(event);
             encodedEvent = event;

@@ -1,6 +1,8 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.reboot.LockOutcome;
@@ -53,8 +55,14 @@ final class FleetLockApi {
     }
 
     void addTo(Routes routes) {
-        routes.serve("/v1/pre-reboot", "POST", context -> serve(context, this::preReboot));
-        routes.serve("/v1/steady-state", "POST", context -> serve(context, FleetLockApi::steadyState));
+        routes.serve(
+                "/v1/pre-reboot", "POST", Audience.KEY_USERS, Body.JSON, context -> serve(context, this::preReboot));
+        routes.serve(
+                "/v1/steady-state",
+                "POST",
+                Audience.KEY_USERS,
+                Body.JSON,
+                context -> serve(context, FleetLockApi::steadyState));
     }
 
     private void serve(Context context, Request request) {

@@ -2,8 +2,10 @@ package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -29,11 +31,11 @@ final class MonitoringApi {
 
     void addTo(Routes routes) {
         addMetricsTo(routes);
-        routes.serve("/debug/vars", "GET", this::variables);
+        routes.serve("/debug/vars", "GET", Audience.ANYONE_IDENTIFIED, this::variables);
     }
 
     void addMetricsTo(Routes routes) {
-        routes.serve("/metrics", "GET", this::metrics);
+        routes.serve("/metrics", "GET", Audience.ANYONE, this::metrics);
     }
 
     private void metrics(Context context) {
@@ -43,7 +45,7 @@ final class MonitoringApi {
 
     private void variables(Context context) {
         Map<String, Object> variables = new LinkedHashMap<>();
-        if (authenticator.isRoot(context)) {
+        if (authenticator.isAdmin(Exchange.of(context))) {
             // The command line may contain a discovery token, which monitoring does not need.
             variables.put("cmdline", DebugVars.commandLine());
         }

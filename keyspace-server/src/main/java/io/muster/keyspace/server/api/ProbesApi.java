@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.web.Routes;
 import java.util.List;
 import java.util.Locale;
@@ -45,9 +46,9 @@ final class ProbesApi {
     }
 
     private void serve(Routes routes, String path, List<Check> checks) {
-        routes.serve(path, "GET", context -> answer(context, wanted(context, checks)));
+        routes.serve(path, "GET", Audience.ANYONE, context -> answer(context, wanted(context, checks)));
         for (Check check : checks) {
-            routes.serve(path + "/" + check.word(), "GET", context -> answer(context, List.of(check)));
+            routes.serve(path + "/" + check.word(), "GET", Audience.ANYONE, context -> answer(context, List.of(check)));
         }
     }
 

@@ -4,6 +4,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
+import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.wire.EventJson;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -21,9 +22,11 @@ final class ResponseWriter {
     private final HttpField clusterId;
     private final Supplier<RaftStatus> raft;
     private final Dialect dialect;
+    private final PortUsage usage;
 
     /// @param raft called once per response, from any thread
-    ResponseWriter(long clusterId, Supplier<RaftStatus> raft, Dialect dialect) {
+    ResponseWriter(long clusterId, Supplier<RaftStatus> raft, Dialect dialect, PortUsage usage) {
+        this.usage = usage;
         this.clusterId = new PreEncodedHttpField("X-Etcd-Cluster-Id", Long.toHexString(clusterId));
         this.raft = raft;
         this.dialect = dialect;
@@ -38,7 +41,7 @@ final class ResponseWriter {
     void outcome(Outcome outcome, Response response, Callback callback) {
         if (outcome instanceof Event event && LargeResponse.isLarge(event)) {
             head(event, response);
-            LargeResponse.send(event, dialect, response, callback);
+            LargeResponse.send(event, dialect, usage, response, callback);
         } else {
             write(outcome, dialect.body(outcome), response, callback);
         }

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
 import java.util.LinkedHashMap;
@@ -19,8 +20,8 @@ final class StatusApi {
     }
 
     void addTo(Routes routes) {
-        routes.serve("/version", "GET", this::version);
-        routes.serve("/health", "GET", this::health);
+        routes.serve("/version", "GET", Audience.ANYONE, this::version);
+        routes.serve("/health", "GET", Audience.ANYONE, this::health);
     }
 
     private void version(Context context) {

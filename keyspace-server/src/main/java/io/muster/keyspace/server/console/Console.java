@@ -16,7 +16,6 @@ import io.muster.keyspace.server.web.Cors;
 import io.muster.keyspace.server.web.FormBody;
 import io.muster.keyspace.server.web.PlainText;
 import io.muster.keyspace.server.web.PortUsage;
-import io.muster.keyspace.server.web.RequestBody;
 import io.muster.keyspace.server.web.RequestTarget;
 import java.time.Duration;
 import java.util.List;
@@ -29,18 +28,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the pages. It never holds the thread that calls it.
 public final class Console implements AutoCloseable {
-    private static final String LOG_IN = "/log-in";
-    private static final String LOG_OUT = "/log-out";
+    static final String LOG_IN = "/log-in";
+    static final String LOG_OUT = "/log-out";
 
     /// Where etcd 0.4 had a page of this kind.
-    private static final String DASHBOARD = "/mod/dashboard";
+    static final String DASHBOARD = "/mod/dashboard";
 
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(2);
 
     private final Doorkeeper doorkeeper;
-    private final PortUsage usage;
     private final Cors cors;
-    private final int maxRequestBytes;
     private final MemberView member;
     private final Assets assets = new Assets();
     private final Overview overview;
@@ -53,13 +50,10 @@ public final class Console implements AutoCloseable {
     private final Template changing;
 
     /// @param cors the other pages that may send forms
-    /// @param maxRequestBytes the largest form
-    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, int maxRequestBytes) {
+    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors) {
         this.member = member;
         this.cors = cors;
         this.doorkeeper = doorkeeper;
-        this.usage = usage;
-        this.maxRequestBytes = maxRequestBytes;
         this.overview = new Overview(member);
         this.keys = new KeyPages(member, assets);
         this.writes = new FormWrites(member.keyspace(), usage.pendingWrites);
@@ -71,24 +65,8 @@ public final class Console implements AutoCloseable {
         this.changing = templates.compile("live");
     }
 
-    /// Whether a browser asks for a page here, or for a part of one.
-    ///
-    /// @param path decoded
-    public static boolean isAskedFor(String path, Request request) {
-        boolean isGet = request.getMethod().equals("GET");
-        if (isGet && Assets.isPath(path)) {
-            return true;
-        }
-        boolean isShown = path.equals("/") || path.startsWith(DASHBOARD);
-        boolean takesForms = path.equals(LOG_IN) || path.equals(LOG_OUT) || isKey(path);
-        return (isGet
-                        ? isShown || takesForms
-                        : takesForms && request.getMethod().equals("POST"))
-                && (AcceptHeader.asks(request.getHeaders()) || AcceptHeader.follows(request.getHeaders()));
-    }
-
-    /// Answers a request for which [#isAskedFor] is true.
-    public void serve(String path, Request request, Response response, Callback callback) {
+    /// Responds to a request for one of the [ConsoleRoutes].
+    void serve(String path, byte[] body, Request request, Response response, Callback callback) {
         if (Assets.isPath(path)) {
             if (!assets.serve(path, response, callback)) {
                 Response.writeError(request, response, callback, 404);
@@ -119,22 +97,11 @@ public final class Console implements AutoCloseable {
             doorkeeper.logOut(request, response);
             moveOn("/", response, callback);
         } else {
-            RequestBody.read(request, response, maxRequestBytes, usage, new RequestBody.Reader() {
-                @Override
-                public void onBody(byte[] body) {
-                    String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
-                    PageFields form = PageFields.of(FormBody.of(type, body).fields());
-                    if (!refuses(path, form, response, callback)) {
-                        take(path, form, request, response, callback);
-                    }
-                }
-
-                @Override
-                public void onFault(RequestBody.Fault fault) {
-                    int status = fault == RequestBody.Fault.TOO_LARGE ? 413 : 503;
-                    Response.writeError(request, response, callback, status, "cannot read the form: " + fault);
-                }
-            });
+            String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
+            PageFields form = PageFields.of(FormBody.of(type, body).fields());
+            if (!refuses(path, form, response, callback)) {
+                take(path, form, request, response, callback);
+            }
         }
     }
 

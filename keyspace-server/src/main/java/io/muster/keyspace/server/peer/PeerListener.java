@@ -3,6 +3,9 @@ package io.muster.keyspace.server.peer;
 import io.muster.keyspace.server.process.ListenSockets;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.web.ChannelConnector;
+import io.muster.keyspace.server.web.HttpServerSetup;
+import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.server.web.SlowClientCheck;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -10,8 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
-import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -31,23 +32,23 @@ final class PeerListener implements AutoCloseable {
     /// Listens on all addresses or on none.
     ///
     /// @throws ListenFailure naming the address that is not available
-    static PeerListener open(List<PeerPort.Listen> addresses, LinkAcceptor links, PeerHttp http) {
+    static PeerListener open(PeerSettings settings, LinkAcceptor links) {
+        List<PeerPort.Listen> addresses = settings.port().listen();
+        PortUsage usage = PortUsage.ofSidePort(settings.port().clientTimeout());
         QueuedThreadPool threads = new QueuedThreadPool(8 + 2 * addresses.size(), 2);
         threads.setName("peer-port");
         threads.setReservedThreads(0);
         threads.setDaemon(true);
         Server server = new Server(threads);
-        HttpConfiguration configuration = new HttpConfiguration();
-        configuration.setSendServerVersion(false);
         for (PeerPort.Listen listen : addresses) {
-            List<ConnectionFactory> protocols = new ArrayList<>(
-                    List.of(new DetectorConnectionFactory(links), new HttpConnectionFactory(configuration)));
+            List<ConnectionFactory> protocols =
+                    new ArrayList<>(List.of(new DetectorConnectionFactory(links), HttpServerSetup.protocol(usage)));
             if (listen.tls() != null) {
                 protocols.addFirst(listen.tls().before(protocols.getFirst().getProtocol()));
             }
             server.addConnector(connector(server, listen.address(), protocols.toArray(ConnectionFactory[]::new)));
         }
-        server.setHandler(http);
+        server.setHandler(PeerHttp.of(settings, usage));
         for (int i = 0; i < addresses.size(); i++) {
             open(
                     server,
@@ -59,6 +60,9 @@ final class PeerListener implements AutoCloseable {
         } catch (Exception e) {
             stop(server);
             throw new ListenFailure("cannot serve peers on " + places(addresses) + ": " + Reason.of(e), e);
+        }
+        for (var connector : server.getConnectors()) {
+            SlowClientCheck.start(connector, usage);
         }
         LOG.info("listening for peers addresses={}", places(addresses));
         return new PeerListener(server);

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -40,17 +39,17 @@ import org.slf4j.LoggerFactory;
 public final class ClientConnector extends ChannelConnector {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnector.class);
 
-    private final @Nullable PortUsage usage;
+    private final PortUsage usage;
     private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
 
     /// @param tls the TLS setup of the connections; null for plain ones
-    /// @param usage the usage of the port; null when the port has no limits
+    /// @param usage the usage of the port
     ClientConnector(
             Server server,
             HttpConfiguration http,
             HttpServerSetup.SocketSource socket,
             @Nullable ServerTls tls,
-            @Nullable PortUsage usage) {
+            PortUsage usage) {
         super(server, new Resuming(server), -1, socket, factories(new VerbatimConnection.Factory(http, usage), tls));
         this.usage = usage;
         getSelectorManager().addEventListener(new Doorway(usage));
@@ -59,29 +58,7 @@ public final class ClientConnector extends ChannelConnector {
     @Override
     protected void doStart() throws Exception {
         super.doStart();
-        if (usage != null) {
-            cutSlowClients(usage);
-        }
-    }
-
-    private static void cutIfTooSlow(EndPoint endPoint, PortUsage ofPort) {
-        if (endPoint instanceof ServedEndPoint served && served.slowClients.isTooSlow(ofPort.patience())) {
-            ofPort.clientWasTooSlow();
-            endPoint.close();
-        }
-    }
-
-    private void cutSlowClients(PortUsage ofPort) {
-        getScheduler()
-                .schedule(
-                        () -> {
-                            if (isRunning()) {
-                                getConnectedEndPoints().forEach(endPoint -> cutIfTooSlow(endPoint, ofPort));
-                                cutSlowClients(ofPort);
-                            }
-                        },
-                        ofPort.patience().toMillis(),
-                        TimeUnit.MILLISECONDS);
+        SlowClientCheck.start(this, usage);
     }
 
     private static ConnectionFactory[] factories(ConnectionFactory http, @Nullable ServerTls tls) {
@@ -120,10 +97,12 @@ public final class ClientConnector extends ChannelConnector {
         return endPoint;
     }
 
-    private static final class ServedEndPoint extends SocketChannelEndPoint {
+    private static final class ServedEndPoint extends SocketChannelEndPoint implements SlowClientCheck.Counting {
         private final ManagedSelector selector;
         private final NewConnectionQueue newConnections;
-        private final SlowClientCheck slowClients = new SlowClientCheck(this);
+
+        // Written by the thread that writes to the client, which is one at a time.
+        private volatile long sent;
 
         ServedEndPoint(
                 SocketChannel channel,
@@ -150,10 +129,16 @@ public final class ClientConnector extends ChannelConnector {
         }
 
         @Override
+        public long sent() {
+            return sent;
+        }
+
+        @Override
+        @SuppressWarnings("NonAtomicVolatileUpdate")
         public boolean flush(ByteBuffer... buffers) throws IOException {
             long before = BufferUtil.remaining(buffers);
             boolean all = super.flush(buffers);
-            slowClients.sent(before - BufferUtil.remaining(buffers));
+            sent += before - BufferUtil.remaining(buffers);
             return all;
         }
 
@@ -180,16 +165,16 @@ public final class ClientConnector extends ChannelConnector {
         private static final Duration PAUSE_WHEN_FULL = Duration.ofNanos(500_000);
 
         private final Semaphore room = new Semaphore(AT_ONCE);
-        private final @Nullable PortUsage usage;
+        private final PortUsage usage;
 
-        Doorway(@Nullable PortUsage usage) {
+        Doorway(PortUsage usage) {
             this.usage = usage;
         }
 
         @Override
         public void onAccepting(SelectableChannel channel) {
             try {
-                if (usage != null && usage.connections.isReached()) {
+                if (usage.connections.isReached()) {
                     Thread.sleep(PAUSE_WHEN_FULL);
                 }
                 room.acquire();

@@ -3,37 +3,62 @@ package io.muster.keyspace.server.web;
 import io.muster.admission.ProgressCheck;
 import io.muster.admission.ProgressCheck.Awaiting;
 import io.muster.admission.ProgressCheck.Sample;
-import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.io.AbstractEndPoint;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
 
-/// Samples one connection for its [ProgressCheck].
-final class SlowClientCheck {
-    private final AbstractEndPoint endPoint;
-    private final ProgressCheck progress = new ProgressCheck();
+/// Disconnects a connector's clients that fail their [ProgressCheck].
+public final class SlowClientCheck {
 
-    // Written by the thread that writes to the client, which is one at a time.
-    private volatile long sent;
-
-    SlowClientCheck(AbstractEndPoint endPoint) {
-        this.endPoint = endPoint;
+    /// An end point that counts the bytes that its client has accepted. On any other, a response must be sent within
+    /// the client timeout.
+    interface Counting {
+        long sent();
     }
 
-    /// Adds bytes that the client has read.
-    @SuppressWarnings("NonAtomicVolatileUpdate")
-    void sent(long bytes) {
-        sent += bytes;
+    private final Connector connector;
+    private final PortUsage usage;
+    private Map<EndPoint, ProgressCheck> checks = new HashMap<>();
+
+    private SlowClientCheck(Connector connector, PortUsage usage) {
+        this.connector = connector;
+        this.usage = usage;
     }
 
-    /// Whether the client has been too slow since the last call. For one thread only.
-    ///
-    /// @param time the time since the last call
-    boolean isTooSlow(Duration time) {
-        return progress.isTooSlow(sample(), time);
+    /// Checks a started connector until it stops.
+    public static void start(Connector connector, PortUsage usage) {
+        new SlowClientCheck(connector, usage).schedule();
     }
 
-    private Sample sample() {
-        boolean writing = endPoint.getWriteFlusher().isPending();
+    private void schedule() {
+        connector.getScheduler().schedule(this::sweep, usage.patience().toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private void sweep() {
+        if (!connector.isRunning()) {
+            return;
+        }
+        Map<EndPoint, ProgressCheck> before = checks;
+        checks = new HashMap<>();
+        for (EndPoint endPoint : connector.getConnectedEndPoints()) {
+            ProgressCheck check = checks.computeIfAbsent(
+                    endPoint, _ -> before.containsKey(endPoint) ? before.get(endPoint) : new ProgressCheck());
+            if (check.isTooSlow(sample(endPoint), usage.patience())) {
+                usage.clientWasTooSlow();
+                endPoint.close();
+            }
+        }
+        schedule();
+    }
+
+    private static Sample sample(EndPoint endPoint) {
+        boolean writing = endPoint instanceof AbstractEndPoint socket
+                && socket.getWriteFlusher().isPending();
+        long sent = endPoint instanceof Counting counting ? counting.sent() : 0;
         VerbatimConnection http = VerbatimConnection.on(endPoint);
         if (http == null) {
             return new Sample(Awaiting.NOTHING, 0, 0, writing, sent);

@@ -1,0 +1,90 @@
+package io.muster.keyspace.server.web;
+
+import io.javalin.config.JavalinConfig;
+import io.javalin.http.Context;
+import io.javalin.http.Handler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import org.eclipse.jetty.http.HttpURI;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+
+/// A route that may block: a Javalin handler on a worker thread. Javalin has no routes of its own, so it reaches only
+/// the handler that admission has chosen.
+record WorkerRoute(Handler handler) implements RouteHandler {
+
+    // Smaller responses fit into the buffer that every connection has.
+    private static final int COUNTED_BYTES = 32 << 10;
+
+    /// Makes Javalin run the handler of each request's route.
+    static void install(JavalinConfig config) {
+        // Unlike an endpoint, this runs for every method and path.
+        config.routes.before(context -> {
+            Exchange exchange = Exchange.of(context);
+            ((WorkerRoute) exchange.handler()).handler.handle(context);
+            countResponse(context, exchange);
+            context.skipRemainingHandlers();
+        });
+    }
+
+    @Override
+    public void serve(Exchange exchange) {
+        exchange.attach();
+        Request request = new Admitted(exchange);
+        Response response = new ContentTypeAsWritten(request, exchange.response());
+        request.getComponents().getExecutor().execute(() -> {
+            try {
+                if (!exchange.port().getHandler().handle(request, response, exchange.callback())) {
+                    Response.writeError(request, response, exchange.callback(), 404);
+                }
+            } catch (Exception e) {
+                Response.writeError(request, response, exchange.callback(), e);
+            }
+        });
+    }
+
+    private static void countResponse(Context context, Exchange exchange) throws IOException {
+        InputStream result = context.resultInputStream();
+        int size = result == null ? 0 : result.available();
+        Limit budget = exchange.usage().responseBytes;
+        if (size > COUNTED_BYTES && !exchange.hold(budget, size)) {
+            context.header("Retry-After", "1");
+            Routes.text(context, 503, budget.refusal() + "\n");
+        }
+    }
+
+    /// A request whose body has arrived, with a path that servlets accept. They reject encoded characters that could
+    /// make a path ambiguous; a cleaned and decoded path has none.
+    private static final class Admitted extends Request.Wrapper {
+        private final HttpURI uri;
+        private Content.Chunk next;
+
+        Admitted(Exchange exchange) {
+            super(exchange.request());
+            String query = RequestTarget.of(exchange.request()).query();
+            uri = HttpURI.build(exchange.request().getHttpURI())
+                    .pathQuery(new RequestPath(exchange.path()).location(query))
+                    .asImmutable();
+            next = Content.Chunk.from(ByteBuffer.wrap(exchange.body()), true);
+        }
+
+        @Override
+        public HttpURI getHttpURI() {
+            return uri;
+        }
+
+        @Override
+        public Content.Chunk read() {
+            Content.Chunk chunk = next;
+            next = Content.Chunk.EOF;
+            return chunk;
+        }
+
+        @Override
+        public void demand(Runnable demandCallback) {
+            demandCallback.run();
+        }
+    }
+}
