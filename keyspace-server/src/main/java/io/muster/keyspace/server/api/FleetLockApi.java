@@ -3,16 +3,21 @@ package io.muster.keyspace.server.api;
 import io.javalin.http.Context;
 import io.muster.admission.Audience;
 import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.Quorum;
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.Rejection;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.store.Survey;
+import io.muster.keyspace.wire.JsonWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.http.HttpHeader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,14 +61,27 @@ final class FleetLockApi {
     }
 
     void addTo(Routes routes) {
+        add(routes, "/v1/pre-reboot", this::preReboot);
+        add(routes, "/v1/steady-state", FleetLockApi::steadyState);
+    }
+
+    private void add(Routes routes, String path, Request request) {
         routes.serve(
-                "/v1/pre-reboot", "POST", Audience.KEY_USERS, Body.JSON, context -> serve(context, this::preReboot));
-        routes.serve(
-                "/v1/steady-state",
-                "POST",
-                Audience.KEY_USERS,
-                Body.JSON,
-                context -> serve(context, FleetLockApi::steadyState));
+                new Route("POST", path, Audience.KEY_USERS, Body.JSON),
+                context -> serve(context, request),
+                FleetLockApi::reject);
+    }
+
+    private static void reject(Rejection rejection, Exchange exchange) {
+        byte[] fault = new JsonWriter()
+                .open()
+                .member("kind", rejection == Rejection.NO_ROOM ? "keyspace_unavailable" : "invalid_request")
+                .member("value", exchange.explain(rejection))
+                .close()
+                .toByteArray();
+        exchange.response().setStatus(rejection.status());
+        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
+        exchange.response().write(true, ByteBuffer.wrap(fault), exchange.callback());
     }
 
     private void serve(Context context, Request request) {

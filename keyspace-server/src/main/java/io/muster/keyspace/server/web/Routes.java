@@ -7,6 +7,7 @@ import io.muster.admission.Body;
 import io.muster.admission.Route;
 import io.muster.admission.RouteTable;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpHeader;
@@ -43,8 +44,12 @@ public final class Routes {
 
     /// Adds a route that runs on a worker thread.
     public void addBlocking(Route route, Handler handler) {
+        addWorker(route, new WorkerRoute(handler, null));
+    }
+
+    private void addWorker(Route route, WorkerRoute worker) {
         // Servlet paths cannot contain control characters.
-        table.add(route, exchange -> exchange.path().chars().allMatch(c -> c >= ' '), new WorkerRoute(handler));
+        table.add(route, exchange -> exchange.path().chars().allMatch(c -> c >= ' '), worker);
     }
 
     /// Serves a path without a body on a worker thread. As in etcd, other methods get 405 and the allowed ones.
@@ -59,7 +64,13 @@ public final class Routes {
         serve(path, allow, method -> new Route(method, path, audience, body), handler);
     }
 
-    /// The same for a path that anyone may GET, and only the administrator may change, with JSON.
+    /// The same for one method of a protocol that has its own format of errors.
+    public void serve(Route route, Handler handler, BiConsumer<Rejection, Exchange> rejections) {
+        addWorker(route, new WorkerRoute(handler, rejections));
+        refuseOtherMethods(route.path(), route.method());
+    }
+
+    /// Serves a path that anyone may GET, and only the administrator may change, with JSON.
     public void servePublicReads(String path, String allow, Handler handler) {
         serve(
                 path,
@@ -74,6 +85,10 @@ public final class Routes {
         for (String method : allow.split(",", -1)) {
             addBlocking(ofMethod.apply(method), handler);
         }
+        refuseOtherMethods(path, allow);
+    }
+
+    private void refuseOtherMethods(String path, String allow) {
         add(
                 new Route(Route.ANY_METHOD, path, Audience.ANYONE, Body.IGNORED),
                 exchange -> refuseMethod(exchange, allow));

@@ -6,14 +6,18 @@ import io.javalin.http.Handler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.function.BiConsumer;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.jspecify.annotations.Nullable;
 
 /// A route that may block: a Javalin handler on a worker thread. Javalin has no routes of its own, so it reaches only
 /// the handler that admission has chosen.
-record WorkerRoute(Handler handler) implements RouteHandler {
+///
+/// @param rejections null for the port's format
+record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> rejections) implements RouteHandler {
 
     // Smaller responses fit into the buffer that every connection has.
     private static final int COUNTED_BYTES = 32 << 10;
@@ -43,6 +47,15 @@ record WorkerRoute(Handler handler) implements RouteHandler {
                 Response.writeError(request, response, exchange.callback(), e);
             }
         });
+    }
+
+    @Override
+    public void reject(Rejection rejection, Exchange exchange) {
+        if (rejections == null) {
+            RouteHandler.super.reject(rejection, exchange);
+        } else {
+            rejections.accept(rejection, exchange);
+        }
     }
 
     private static void countResponse(Context context, Exchange exchange) throws IOException {
