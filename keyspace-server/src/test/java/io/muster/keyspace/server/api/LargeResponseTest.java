@@ -3,13 +3,43 @@ package io.muster.keyspace.server.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.fixture.ManualClock;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// An answer that is sent a piece at a time has the bytes of one that is sent at once.
 class LargeResponseTest {
     private static final String VALUE = "<é\"".repeat(40_000);
     private static final String SHOWN = "\\u003cé\\\"".repeat(40_000);
+
+    @Test
+    @Timeout(120)
+    void watchesGetLargeAndSmallEventsInOrder() throws Exception {
+        try (LocalServer server = LocalServer.start(new ManualClock());
+                WireClient client = new WireClient(server.uri("/"));
+                InputStream stream =
+                        server.uri("/v2/keys/a?wait=true&stream=true").toURL().openStream()) {
+            List<String> responses = new ArrayList<>();
+            for (String value : List.of("1", VALUE + VALUE, VALUE + VALUE, "2", "3", VALUE + VALUE)) {
+                responses.add(
+                        client.exchange("PUT", "/v2/keys/a", "value=" + value).body());
+            }
+
+            var lines = new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8));
+            for (String response : responses) {
+                assertEquals(response, lines.readLine() + "\n");
+            }
+            assertEquals(
+                    responses.get(2),
+                    client.exchange("GET", "/v2/keys/a?wait=true&waitIndex=3").body());
+        }
+    }
 
     @Test
     void valuesAndDirectoriesComeWhole() throws IOException {
