@@ -298,6 +298,19 @@ class AdmissionIT {
         administer("DELETE", "/v2/keys/large?recursive=true", "");
     }
 
+    /// A listing holds the key of each level that it has entered, 8 MB at the deepest one.
+    @Test
+    void deepListingsFitIntoTheHeap() throws IOException {
+        administer("PUT", "/v2/keys/deep" + "/sixteen-letters".repeat(999) + "?value=1", "");
+        String listing = RawHttp.head("GET", "/v2/keys/deep?recursive=true", ROOT, 0);
+        for (int i = 0; i < 60; i++) {
+            open(client, listing);
+        }
+        Eventually.await("readers that are held back", LIMIT, () -> send(client, "GET", "/metrics", "", "")
+                .matches("(?s).*muster_limit_refused_total\\{limit=\"response-bytes\"} [1-9].*"));
+        administer("DELETE", "/v2/keys/deep?recursive=true", "");
+    }
+
     @Test
     void largeHeadsFitIntoTheHeap() throws IOException {
         String unfinished = "GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(100_000);

@@ -43,7 +43,7 @@ final class LargeResponse {
                     return;
                 }
                 OutputStream out = Content.Sink.asOutputStream(response);
-                dialect.writeBody(event, sink(out));
+                dialect.writeBody(new ListingMemory(memory, usage.patience()).counted(event), sink(out));
                 // Closed only on success, because an incomplete response must not look complete.
                 out.close();
             } catch (IOException | InterruptedException | RuntimeException e) {

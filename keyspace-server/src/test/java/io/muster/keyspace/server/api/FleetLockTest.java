@@ -99,7 +99,8 @@ class FleetLockTest {
         assertRefused("the group has 256 characters", send("pre-reboot", "a", "g".repeat(256)));
         assertRefused("control character", send("pre-reboot", "a\\nb", "default"));
         assertRefused("invalid Unicode", send("pre-reboot", "a\\udc80", "default"));
-        assertRefused("no JSON", post("pre-reboot", "[".repeat(8_000), "true"));
+        assertRefused("no JSON", post("pre-reboot", "[".repeat(800), "true"));
+        assertRefused("more than 1000 levels", post("pre-reboot", "[".repeat(8_000), "true"));
         assertEquals(0, server.keyspace().index());
     }
 
