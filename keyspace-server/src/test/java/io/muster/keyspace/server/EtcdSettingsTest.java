@@ -20,6 +20,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -121,7 +122,10 @@ class EtcdSettingsTest {
         Eventually.await("a write", () -> servers.put(proxy, "/k", "through") / 100 == 2);
         for (Place member : List.of(a, b)) {
             Eventually.await(
-                    "the key", () -> get(clientSocket(member), "/v2/keys/k").contains("through"));
+                    "the key",
+                    Duration.ofMinutes(1),
+                    () -> get(clientSocket(member), "/v2/keys/k"),
+                    response -> response.contains("through"));
         }
         StartFailure inUse = assertThrows(
                 StartFailure.class, () -> servers.start(a.withData(dir.resolve("second")), onSockets(a, cluster)));

@@ -3,7 +3,11 @@ package io.muster.keyspace.server.web;
 import io.muster.keyspace.server.process.KeepAlive;
 import io.muster.keyspace.server.tls.ServerTls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
@@ -113,6 +117,15 @@ public final class ClientConnector extends ChannelConnector {
             super(channel, selector, key, scheduler);
             this.selector = selector;
             this.newConnections = newConnections;
+        }
+
+        // Jetty uses this as the host of a request without a Host header, and rejects a file path.
+        @Override
+        public @Nullable SocketAddress getLocalSocketAddress() {
+            SocketAddress local = super.getLocalSocketAddress();
+            return local instanceof UnixDomainSocketAddress
+                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
+                    : local;
         }
 
         // The task for a connection that can be read or written.
