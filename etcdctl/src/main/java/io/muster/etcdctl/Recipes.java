@@ -29,6 +29,7 @@ record Recipes(Cluster cluster, GlobalOptions options, Terminal terminal, boolea
                     "ETCD_LOCK_INDEX", Long.toUnsignedString(held.createdIndex()));
             return holding.supervise(wanted.what(), turn, UserProgram.start(wanted.program(), variables));
         } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
             return signals.exitCode();
         }
     }
@@ -60,6 +61,7 @@ record Recipes(Cluster cluster, GlobalOptions options, Terminal terminal, boolea
         try {
             return new QueueTaker(client(wanted.limit()), wanted, holding, terminal).take();
         } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
             return signals.exitCode();
         }
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,19 @@ class RecipesTest {
         member.restore(renewal);
 
         assertEquals(new CommandLine(0, "", ""), locked.get());
+    }
+
+    @Test
+    @Tag("integration")
+    void shutdownMayOutlastTheTtl() throws Exception {
+        String program =
+                "trap 'sleep 16; exit 5' TERM; touch " + directory + "/begun; while :; do sleep 1; done 2>/dev/null";
+        var locked = new FutureTask<>(() -> etcdctl("lock", "--ttl", "15", "job", "sh", "-c", program));
+        Thread holder = Thread.ofPlatform().start(locked);
+        Eventually.await("the program", () -> Files.exists(directory.resolve("begun")));
+        holder.interrupt();
+
+        assertEquals(new CommandLine(5, "", ""), locked.get());
     }
 
     @Test
