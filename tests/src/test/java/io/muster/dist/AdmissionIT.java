@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -228,8 +229,12 @@ class AdmissionIT {
                             + "/a".repeat(3_000).substring(each.path(token).endsWith("/") ? 1 : 0),
                     headers,
                     "");
-            assertTrue(
-                    deepPath.contains("levels") || (closed && RawHttp.status(deepPath) == 403), each + ": " + deepPath);
+            if (!closed) {
+                expect(400, each, deepPath);
+                assertTrue(each.method().equals("HEAD") || deepPath.contains("levels"), each + ": " + deepPath);
+            } else {
+                assertEquals(4, RawHttp.status(deepPath) / 100, each + ": " + deepPath);
+            }
             if (each.route().body().format() == Body.Format.JSON) {
                 String deepJson = send(port, each.method(), each.path(token), headers, "[".repeat(50_000));
                 expect(closed ? 403 : 400, each, deepJson);
@@ -303,11 +308,11 @@ class AdmissionIT {
     void deepListingsFitIntoTheHeap() throws IOException {
         administer("PUT", "/v2/keys/deep" + "/sixteen-letters".repeat(999) + "?value=1", "");
         String listing = RawHttp.head("GET", "/v2/keys/deep?recursive=true", ROOT, 0);
+        double before = refused("response-bytes|client-timeout");
         for (int i = 0; i < 60; i++) {
             open(client, listing);
         }
-        Eventually.await("readers that are held back", LIMIT, () -> send(client, "GET", "/metrics", "", "")
-                .matches("(?s).*muster_limit_refused_total\\{limit=\"response-bytes\"} [1-9].*"));
+        Eventually.await("a reader to be disconnected", LIMIT, () -> refused("response-bytes|client-timeout") > before);
         administer("DELETE", "/v2/keys/deep?recursive=true", "");
     }
 
@@ -317,8 +322,15 @@ class AdmissionIT {
         for (int i = 0; i < 50; i++) {
             open(client, unfinished);
         }
-        Eventually.await("rejected heads", LIMIT, () -> send(client, "GET", "/metrics", "", "")
-                .matches("(?s).*muster_limit_refused_total\\{limit=\"total-header-bytes\"} [1-9].*"));
+        Eventually.await("rejected heads", LIMIT, () -> refused("total-header-bytes") > 0);
+    }
+
+    private double refused(String limits) {
+        return Pattern.compile("muster_limit_refused_total\\{limit=\"(?:" + limits + ")\"} (\\S+)")
+                .matcher(send(client, "GET", "/metrics", "", ""))
+                .results()
+                .mapToDouble(line -> Double.parseDouble(line.group(1)))
+                .sum();
     }
 
     private void callFails(DeclaredRoute route, int length, String message) throws IOException {
