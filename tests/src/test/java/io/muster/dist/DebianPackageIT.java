@@ -83,8 +83,8 @@ class DebianPackageIT extends OnSystemdMachines {
     @Test
     void replacesDebiansEtcdAndIsReplacedByIt(@TempDir Path directory) throws IOException {
         String write = "curl -sf -X PUT http://127.0.0.1:2379/v2/keys/kept -d value=theirs";
-        machine.copy(Packed.download("etcd-server", directory), "/tmp/etcd-server.deb");
-        machine.shell("dpkg --install /tmp/etcd-server.deb");
+        machine.copy(Packed.download("etcd-server", directory), "/root/etcd-server.deb");
+        machine.shell("dpkg --install /root/etcd-server.deb");
         machine.shell(
                 "echo 'DAEMON_ARGS=\"--enable-v2 --listen-metrics-urls http://127.0.0.1:2381\"' >>/etc/default/etcd"
                         + " && systemctl restart etcd.service");
@@ -105,12 +105,13 @@ class DebianPackageIT extends OnSystemdMachines {
         machines.reboot(List.of(machine));
         etcdctl("get /added", "ours");
 
-        machine.shell("dpkg --remove muster && dpkg --force-confold --install /tmp/etcd-server.deb");
+        machine.shell("dpkg --remove muster && dpkg --force-confold --install /root/etcd-server.deb");
         machine.await("curl -s http://127.0.0.1:2379/v2/keys/kept", response -> response.contains("theirs"));
         machine.shell("dpkg --purge muster && systemctl restart etcd.service");
         awaitHealth(MEMBER);
         assertEquals("etcd", machine.shell("stat -c %U /var/lib/etcd/default/member"));
         assertEquals("enabled", machine.shell("systemctl is-enabled etcd.service"));
+        assertEquals(settings, machine.shell("cat /etc/default/etcd"));
     }
 
     @Test
