@@ -156,6 +156,13 @@ class DebianPackageIT extends OnSystemdMachines {
         assertEquals("core fleet systemd-journal", machine.shell("id -nG core | xargs -n1 | sort | xargs"));
         assertEquals(1, machine.exec("su", "core", "-c", "sudo -n true").exitCode());
 
+        machine.shell("systemctl start etcd.service");
+        etcdctl("set /kept 1", "1");
+        // where older packages kept the data
+        machine.shell("systemctl stop etcd.service && rm /var/lib/etcd && mv /var/lib/muster-etcd /var/lib/etcd"
+                + " && systemctl start etcd.service");
+        etcdctl("get /kept", "1");
+
         machine.shell("chmod 700 /home/core && systemd-tmpfiles --create muster.conf");
         assertEquals("700", machine.shell("stat -c %a /home/core"));
         machine.shell("printf '#cloud-config\\nssh_authorized_keys: [k]' >/root/keys && node-agent apply /root/keys");
