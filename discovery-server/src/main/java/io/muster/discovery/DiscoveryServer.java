@@ -33,6 +33,7 @@ import io.muster.grpc.GrpcPort;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
 import io.muster.keyspace.server.web.HttpServerSetup;
+import io.muster.keyspace.server.web.Limit;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.Routes;
 import java.security.SecureRandom;
@@ -60,6 +61,9 @@ public final class DiscoveryServer implements AutoCloseable {
 
     // At once on one connection, which several members may share behind a proxy.
     private static final int GRPC_CALLS = 1_000;
+
+    // The part of the heap for open calls and their watches: more than one call for each connection.
+    private static final int GRPC_HEAP_SHARE = 5;
 
     private final Listeners listeners;
     private final Backend backend;
@@ -114,8 +118,9 @@ public final class DiscoveryServer implements AutoCloseable {
             metrics.countToken(call.status(), "POST");
             log.accept(call);
         });
-        this.v3 = new V3Api(backend, registry, entrance::countNewToken);
-        this.grpc = new GrpcPort(v3::services, grpcLimits(config.edge()), entrance);
+        GrpcPort.Limits grpcLimits = grpcLimits(config.edge(), usage, metrics);
+        this.v3 = new V3Api(backend, registry, entrance::countNewToken, entrance::countWatch, grpcLimits.callBytes());
+        this.grpc = new GrpcPort(v3::services, grpcLimits, entrance);
         this.javalin = Javalin.create(javalinConfig -> configure(javalinConfig, config, clock));
     }
 
@@ -198,12 +203,22 @@ public final class DiscoveryServer implements AutoCloseable {
         return 0;
     }
 
-    private static GrpcPort.Limits grpcLimits(EdgeConfig edge) {
+    private static GrpcPort.Limits grpcLimits(EdgeConfig edge, PortUsage usage, Metrics metrics) {
+        long callBytes = Runtime.getRuntime().maxMemory() / GRPC_HEAP_SHARE;
         long messageBytes = edge.limits().requestBytes();
         return new GrpcPort.Limits(
                 edge.port().headerBytes(),
                 messageBytes == 0 ? GRPC_MESSAGE_BYTES : (int) Math.min(messageBytes, GRPC_MESSAGE_BYTES),
-                GRPC_CALLS);
+                GRPC_CALLS,
+                new Limit(
+                        "grpc-call-bytes",
+                        "its limit of " + callBytes + " bytes for gRPC calls and watches",
+                        callBytes,
+                        metrics.meters()),
+                usage.bodyBytes,
+                usage.responseBytes,
+                edge.port().patience(),
+                usage::clientWasTooSlow);
     }
 
     // A deployment without limits needs the flags that restore that.

@@ -22,7 +22,7 @@ public final class Limit extends Budget {
 
     /// @param what the label of the metrics
     /// @param limit how a rejection names the limit
-    Limit(String what, String limit, long most, MeterRegistry meters) {
+    public Limit(String what, String limit, long most, MeterRegistry meters) {
         super(limit, most);
         Gauge.builder("muster_limit_used", this, Budget::used)
                 .description("How much there is now, by limit.")

@@ -153,7 +153,7 @@ public final class PortUsage {
         largeBodies.increment();
     }
 
-    void clientWasTooSlow() {
+    public void clientWasTooSlow() {
         slowClients.increment();
     }
 
