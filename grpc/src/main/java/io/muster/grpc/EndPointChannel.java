@@ -253,17 +253,9 @@ final class EndPointChannel extends AbstractChannel {
         public void succeeded() {
             if (eventLoop().inEventLoop()) {
                 done();
-                return;
+            } else {
+                onEventLoop(this::done, endPoint::close);
             }
-            onEventLoop(
-                    () -> {
-                        done();
-                        if (unsafe() instanceof Accepted accepted) {
-                            accepted.goOn();
-                        }
-                        countUnsent();
-                    },
-                    endPoint::close);
         }
 
         @Override
@@ -277,10 +269,16 @@ final class EndPointChannel extends AbstractChannel {
         }
 
         private void done() {
-            writes = false;
+            // Removing bytes makes Netty flush, and a write from there would send the removed buffers again.
             if (open) {
                 out.removeBytes(bytes);
             }
+            writes = false;
+            // Does nothing within doWrite, which continues by itself.
+            if (unsafe() instanceof Accepted accepted) {
+                accepted.goOn();
+            }
+            countUnsent();
         }
     }
 }
