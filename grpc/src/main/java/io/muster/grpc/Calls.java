@@ -10,6 +10,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.muster.admission.Audience;
 import io.muster.admission.Body;
@@ -17,6 +18,7 @@ import io.muster.admission.Route;
 import io.muster.admission.RouteTable;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,6 +38,8 @@ final class Calls extends HandlerRegistry {
             return new byte[0];
         }
     };
+
+    static final String MALFORMED = "the request is not a valid message for this method";
 
     private static final String POST = "POST";
     private static final int PAUSE_SECONDS = 1;
@@ -90,7 +94,7 @@ final class Calls extends HandlerRegistry {
         }));
     }
 
-    private <Q extends MessageLite, A extends MessageLite> ServerMethodDefinition<Q, A> definition(
+    private <Q extends MessageLite, A extends MessageLite> ServerMethodDefinition<Optional<Q>, A> definition(
             Services.Offer<Q, A> offer) {
         return switch (offer) {
             case Services.Single<Q, A> single ->
@@ -104,13 +108,32 @@ final class Calls extends HandlerRegistry {
         };
     }
 
-    private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> descriptor(
+    private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Optional<Q>, A> descriptor(
             Method<Q, A> method, MethodType type) {
         return MethodDescriptor.newBuilder(
-                        ProtoLiteUtils.marshaller(method.question()), ProtoLiteUtils.marshaller(method.answer()))
+                        new Requests<>(ProtoLiteUtils.marshaller(method.question())),
+                        ProtoLiteUtils.marshaller(method.answer()))
                 .setType(type)
                 .setFullMethodName(method.name())
                 .build();
+    }
+
+    /// Parses a malformed request as empty. gRPC would log a stack trace for each.
+    private record Requests<Q>(MethodDescriptor.Marshaller<Q> messages)
+            implements MethodDescriptor.Marshaller<Optional<Q>> {
+        @Override
+        public InputStream stream(Optional<Q> request) {
+            return messages.stream(request.orElseThrow());
+        }
+
+        @Override
+        public Optional<Q> parse(InputStream stream) {
+            try {
+                return Optional.of(messages.parse(stream));
+            } catch (StatusRuntimeException e) {
+                return Optional.empty();
+            }
+        }
     }
 
     private interface Opening<Q, A> {

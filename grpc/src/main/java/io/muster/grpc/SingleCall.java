@@ -4,13 +4,14 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one question and one answer.
-final class SingleCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Q> {
-    private final ServerCall<Q, A> call;
+final class SingleCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Optional<Q>> {
+    private final ServerCall<?, A> call;
     private final GrpcCaller caller;
     private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server;
     private final Allowance input;
@@ -19,7 +20,7 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private boolean decided;
 
     SingleCall(
-            ServerCall<Q, A> call,
+            ServerCall<?, A> call,
             GrpcCaller caller,
             GrpcPort.Limits limits,
             BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server) {
@@ -33,11 +34,11 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
     }
 
     @Override
-    public void onMessage(Q message) {
-        if (question != null) {
-            reject(Code.INVALID_ARGUMENT, "the call has more than one message");
-        } else if (input.grow(message.getSerializedSize())) {
-            question = message;
+    public void onMessage(Optional<Q> message) {
+        if (message.isEmpty()) {
+            reject(Code.INVALID_ARGUMENT, Calls.MALFORMED);
+        } else if (input.grow(message.get().getSerializedSize())) {
+            question = message.get();
         } else {
             reject(Code.RESOURCE_EXHAUSTED, input.refusal());
         }

@@ -5,13 +5,14 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /// A call with a stream both ways.
 ///
 /// gRPC reports only that it has sent everything. So it gets the messages in batches, and each batch counts against
 /// the response budget until then.
-final class StreamCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Q>
+final class StreamCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Optional<Q>>
         implements Stream.Answers<A> {
     // What may wait for a client that does not read, in addition to the batch that is being sent.
     private static final long WAITING_BYTES_MAX = 1 << 20;
@@ -19,7 +20,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     // The objects around a queued message.
     private static final int OVERHEAD_BYTES = 384;
 
-    private final ServerCall<Q, A> call;
+    private final ServerCall<?, A> call;
     private final GrpcPort.Limits limits;
     private final Allowance output;
     private final Stream<Q> stream;
@@ -32,7 +33,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private boolean ended;
 
     StreamCall(
-            ServerCall<Q, A> call,
+            ServerCall<?, A> call,
             GrpcCaller caller,
             GrpcPort.Limits limits,
             BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
@@ -45,7 +46,12 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     }
 
     @Override
-    public void onMessage(Q message) {
+    public void onMessage(Optional<Q> parsed) {
+        if (parsed.isEmpty()) {
+            refuse(new Refusal(Code.INVALID_ARGUMENT, Calls.MALFORMED));
+            return;
+        }
+        Q message = parsed.get();
         Allowance input = new Allowance(limits.bodyBytes());
         if (!input.grow(message.getSerializedSize())) {
             abort(input.refusal());
@@ -109,10 +115,14 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     }
 
     @Override
-    public synchronized void abort(String reason) {
+    public void abort(String reason) {
+        refuse(new Refusal(Code.UNAVAILABLE, reason));
+    }
+
+    private synchronized void refuse(Refusal refusal) {
         if (!ended) {
             dropWaiting();
-            Calls.afterPause(() -> Calls.refuse(call, new Refusal(Code.UNAVAILABLE, reason)));
+            Calls.afterPause(() -> Calls.refuse(call, refusal));
         }
     }
 

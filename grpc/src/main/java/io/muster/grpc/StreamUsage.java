@@ -69,6 +69,9 @@ final class StreamUsage implements AutoCloseable {
     }
 
     void releaseReadFrames() {
+        if (unary) {
+            return; // gRPC keeps the message until the client ends the request
+        }
         long read = messages.scanned() - unreadBytes();
         while (!unread.isEmpty() && unread.element().end() <= read) {
             input.shrink(unread.remove().bytes());

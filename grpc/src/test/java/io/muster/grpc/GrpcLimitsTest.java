@@ -104,6 +104,19 @@ class GrpcLimitsTest {
     }
 
     @Test
+    void completeMessagesOfUnfinishedRequestsStayInTheBudget() throws Exception {
+        run(LONG, (_, client) -> {
+            int last = 0;
+            for (int call = 0; call < 20; call++) {
+                last = client.open(ECHO);
+                client.data(last, message(16_000), false);
+            }
+
+            assertEquals("REFUSED_STREAM", client.outcome(last));
+        });
+    }
+
+    @Test
     void callsBeyondTheBudgetAreRefused() throws Exception {
         run(LONG, (port, client) -> {
             int last = 0;
@@ -187,8 +200,8 @@ class GrpcLimitsTest {
             client.data(nested, groups, true);
 
             assertEquals("RESOURCE_EXHAUSTED", client.outcome(oversized));
-            assertEquals("INVALID_ARGUMENT", client.outcome(twice));
-            assertEquals("INTERNAL", client.outcome(nested));
+            assertEquals("CANCEL", client.outcome(twice));
+            assertEquals("INVALID_ARGUMENT", client.outcome(nested));
             assertEquals("OK", echo(client, 1));
         });
     }

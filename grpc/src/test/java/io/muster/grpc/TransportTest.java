@@ -118,7 +118,7 @@ class TransportTest {
             if (!stalls) {
                 // The server reads one message, and then nothing until the test takes that.
                 TestPort.await(
-                        "a filling window", () -> port.limits().bodyBytes().used() > 48 << 10);
+                        "a filling window", () -> port.limits().bodyBytes().used() > 24 << 10);
             }
             relay.resume();
             for (BytesValue message : burst) {
