@@ -1,7 +1,6 @@
 package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
@@ -109,11 +108,6 @@ class InstallerSettingsIT {
         assertEquals(expected, rejectedAt(nodes.getLast().port()), "client port");
         expected.add(ELSEWHERE);
         assertEquals(expected, rejectedAt(reference.port() + 1), "etcd's peer port");
-        if (installer == Installer.DEBIAN) {
-            // Neither these settings nor an empty data directory tell the version of etcd.
-            expected.remove(ELSEWHERE);
-            assertTrue(running.getLast().output().contains("--compat=3.4 enables this check"));
-        }
         assertEquals(expected, rejectedAt(nodes.getLast().port() + 1), "peer port");
     }
 

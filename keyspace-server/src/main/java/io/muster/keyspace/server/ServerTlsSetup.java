@@ -48,6 +48,7 @@ record ServerTlsSetup(
             ServerTlsSetup setup = of(config, policy);
             policy.warnings().forEach(log()::warn);
             peerUsageWarning(policy).ifPresent(log()::warn);
+            policy.addressCheckNotice().ifPresent(log()::info);
             return setup;
         } catch (UnusableTls e) {
             throw new StartFailure(refusal(e), e);

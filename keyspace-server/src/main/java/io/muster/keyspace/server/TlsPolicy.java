@@ -56,9 +56,11 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
             return new TlsPolicy(config, UNKNOWN, "the default of --compat is 2.3");
         }
         // A shared flag closes the ports, but enables no rule that could disconnect the members of a running cluster.
+        // The exception is --enable-v2: it came with the address check, and only etcd needs it.
+        int ofSharedFlag = flag.get().equals("enable-v2") ? ADDRESS_CHECK : UNKNOWN;
         return new TlsPolicy(
                 config,
-                tls.etcd3Flag().isPresent() ? 304 : UNKNOWN,
+                tls.etcd3Flag().isPresent() ? 304 : ofSharedFlag,
                 true,
                 "--" + flag.get() + " is a setting of etcd 3");
     }
@@ -113,6 +115,21 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
                     "a peer's address is not matched against its certificate, as in etcd 2.3; --compat=3.4 enables this check");
         }
         return warnings;
+    }
+
+    /// Why addresses are checked, and how to disable it; empty when no listener checks them.
+    Optional<String> addressCheckNotice() {
+        boolean ofPeers = peers().checksAddress() && isSecure(peerUrls());
+        boolean ofOthers = metricsAndProxy().checksAddress()
+                && isSecure(
+                        config.mode() == ServerMode.PROXY
+                                ? config.addresses().listenClients()
+                                : config.addresses().listenMetrics());
+        return ofPeers || ofOthers
+                ? Optional.of("on peer, metrics and proxy URLs, a certificate's SANs must match the client's address,"
+                        + " as in etcd 3.2 and later, because " + reason + "; skip this check with"
+                        + " --peer-skip-client-san-verification (peers only) or --compat=2.3")
+                : Optional.empty();
     }
 
     static boolean isSecure(List<ServerUrl> urls) {

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.junit.jupiter.api.Test;
@@ -55,7 +56,19 @@ class TlsPolicyTest {
 
     @Test
     void flagsOfEarlierReleasesEnableNoAddressCheck() throws StartFailure {
-        assertEquals(List.of(REQUIRED, REQUIRED, REQUIRED), ports(policy("--enable-v2")));
+        assertEquals(List.of(REQUIRED, REQUIRED, REQUIRED), ports(policy("--logger=zap")));
+        assertEquals(Optional.empty(), policy("--logger=zap").addressCheckNotice());
+    }
+
+    @Test
+    void enableV2EnablesTheAddressCheckAndSaysHowToSkipIt() throws StartFailure {
+        TlsPolicy policy = policy("--logger=zap", "--enable-v2");
+
+        assertEquals(List.of(REQUIRED, FROM_ITS_ADDRESS, FROM_ITS_ADDRESS), ports(policy));
+        assertFalse(policy.proxyUsesClientFiles());
+        assertTrue(policy.addressCheckNotice()
+                .orElseThrow()
+                .contains("because --enable-v2 is a setting of etcd 3; skip this check with --peer-skip-client"));
     }
 
     @Test

@@ -211,6 +211,27 @@ class TlsRestrictionsTest {
     }
 
     @Test
+    void proxyServesOtherClientsDuringTheDnsLookupOfAnAddressCheck() throws Exception {
+        servers.start(place, flags("--compat=3.4"));
+        Place proxy = servers.place("proxy").secured();
+        servers.startProxy(proxy, flags("--compat=3.4", "--proxy=on", "--initial-cluster=" + place.listed()));
+        SSLContext byName = client(CA.issue("named", "EC", names("*.example.test")));
+        SSLContext other = client(CA.issue("other", "EC"));
+        Runnable serveOnEverySelector = () -> {
+            for (int i = 0; i < Runtime.getRuntime().availableProcessors(); i++) {
+                Eventually.await("another client", () -> admits(proxy.client(), other));
+            }
+        };
+
+        // On a blocked selector, the lookup would always time out before its response.
+        try (DnsResponder _ = new DnsResponder()
+                .pointing("1.0.0.127.in-addr.arpa", "a.example.test")
+                .delayedBy(serveOnEverySelector)) {
+            Eventually.await("the client with a PTR record", () -> admits(proxy.client(), byName));
+        }
+    }
+
+    @Test
     void unreadableCrlRefusesTheStart() {
         Path crl = root.resolve("missing.crl");
 

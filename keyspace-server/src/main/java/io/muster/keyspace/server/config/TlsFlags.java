@@ -51,7 +51,7 @@ record TlsFlags(FlagValues values, List<String> faults) {
             "log-format",
             "discovery-srv-name");
 
-    /// The flags of etcd 3 that Muster has had since its first release.
+    /// The flags of etcd 3 that Muster has had since its first release. The first one given counts.
     private static final List<String> SHARED =
             List.of("enable-v2", "auto-tls", "peer-auto-tls", "listen-metrics-urls", "logger", "discovery-token");
 

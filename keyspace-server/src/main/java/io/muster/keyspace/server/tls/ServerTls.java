@@ -79,6 +79,11 @@ public final class ServerTls {
         return new ServerTls(files, clients, rules);
     }
 
+    /// Whether a handshake may wait for DNS lookups.
+    public boolean handshakeMayBlock() {
+        return clients.checksAddress();
+    }
+
     /// The TLS layer of a listener.
     ///
     /// @param next the name of the protocol above it

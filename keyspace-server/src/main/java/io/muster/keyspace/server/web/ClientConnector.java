@@ -44,6 +44,7 @@ public final class ClientConnector extends ChannelConnector {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnector.class);
 
     private final PortUsage usage;
+    private final boolean handshakeMayBlock;
     private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
 
     /// @param tls the TLS setup of the connections; null for plain ones
@@ -56,6 +57,7 @@ public final class ClientConnector extends ChannelConnector {
             PortUsage usage) {
         super(server, new Resuming(server), -1, socket, factories(new VerbatimConnection.Factory(http, usage), tls));
         this.usage = usage;
+        this.handshakeMayBlock = tls != null && tls.handshakeMayBlock();
         getSelectorManager().addEventListener(new Doorway(usage));
     }
 
@@ -101,7 +103,7 @@ public final class ClientConnector extends ChannelConnector {
         return endPoint;
     }
 
-    private static final class ServedEndPoint extends SocketChannelEndPoint implements SlowClientCheck.Counting {
+    private final class ServedEndPoint extends SocketChannelEndPoint implements SlowClientCheck.Counting {
         private final ManagedSelector selector;
         private final NewConnectionQueue newConnections;
 
@@ -136,6 +138,9 @@ public final class ClientConnector extends ChannelConnector {
             boolean stays = http != null && http.getMessagesIn() > 1;
             if (task == null || stays || Invocable.getInvocationType(task) != InvocationType.NON_BLOCKING) {
                 return task;
+            }
+            if (handshakeMayBlock && http != null && http.getMessagesIn() == 0) {
+                return Invocable.from(InvocationType.BLOCKING, task);
             }
             newConnections.add(task);
             return null;
