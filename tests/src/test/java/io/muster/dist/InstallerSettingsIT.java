@@ -117,6 +117,7 @@ class InstallerSettingsIT {
             await(cluster.getFirst(), "POST", "/v2/members", "{\"peerURLs\":[\"" + added.peerUrl() + "\"]}", 201, 409);
         }
         start(program, Installer.KUBEADM, added, cluster, cluster.size() > 1 ? "existing" : "new");
+        await(added, "GET", "/v2/keys/?quorum=true", "", 200);
     }
 
     private void start(Path program, Installer installer, Node node, List<Node> cluster, String state)
