@@ -1,15 +1,16 @@
 package io.muster.keyspace.server.config;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import io.muster.flags.Booleans;
 import io.muster.keyspace.server.config.Flag.Kind;
 import io.muster.keyspace.server.process.Reason;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.Reader;
-import java.io.StringReader;
 import java.math.BigDecimal;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -20,17 +21,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
-import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.MappingNode;
-import org.yaml.snakeyaml.nodes.Node;
-import org.yaml.snakeyaml.nodes.NodeTuple;
-import org.yaml.snakeyaml.nodes.ScalarNode;
-import org.yaml.snakeyaml.nodes.SequenceNode;
-import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /// The settings in the YAML or JSON file of `--config-file`, as flag values. Null and empty values count as absent.
 final class ConfigFile {
@@ -54,15 +44,14 @@ final class ConfigFile {
             file.readDocuments(text(Path.of(path)));
         } catch (CharacterCodingException e) {
             file.faults.add("the configuration file " + path + " is not UTF-8 text; save it as UTF-8");
+        } catch (JsonProcessingException e) {
+            // The rest of the message quotes the line, which may hold a password.
+            file.faults.add("the configuration file " + path + " is not valid YAML or JSON: "
+                    + (e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ")
+                    + e.getOriginalMessage().lines().findFirst().orElse("it is malformed"));
         } catch (IOException | InvalidPathException e) {
             file.faults.add("the configuration file " + path + " cannot be read: " + Reason.of(e)
                     + "; check --config-file and ETCD_CONFIG_FILE");
-        } catch (YAMLException e) {
-            // The library's own message quotes the line, which may hold a password.
-            String problem = e instanceof MarkedYAMLException marked
-                    ? "line " + (marked.getProblemMark().getLine() + 1) + ": " + marked.getProblem()
-                    : e.getMessage();
-            file.faults.add("the configuration file " + path + " is not valid YAML or JSON: " + problem);
         }
         return file;
     }
@@ -88,59 +77,53 @@ final class ConfigFile {
         if (bytes.length > BYTES_MAX) {
             throw new IOException("it is larger than " + BYTES_MAX + " bytes");
         }
-        try (Reader reader = new UnicodeReader(new ByteArrayInputStream(bytes))) {
-            String text = reader.readAllAsString();
-            // JSON may be indented with tabs, which the YAML parser rejects.
-            return text.stripLeading().startsWith("{") ? text.replace('\t', ' ') : text;
-        }
+        String text = StandardCharsets.UTF_8
+                .newDecoder()
+                .decode(ByteBuffer.wrap(bytes))
+                .toString();
+        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
-    private void readDocuments(String text) {
-        LoaderOptions options = new LoaderOptions();
-        options.setMergeOnCompose(true);
-        boolean first = true;
-        for (Node document : new Yaml(options).composeAll(new StringReader(text))) {
-            if (first) {
-                readSection("", document);
-            } else if (!isEmpty(document)) {
-                faults.add(at(document) + "a second YAML document would be ignored; remove the line '---'");
-            }
-            first = false;
+    private void readDocuments(String text) throws IOException {
+        List<ConfigNode> documents = ConfigNode.parse(text);
+        if (!documents.isEmpty()) {
+            readSection("", documents.getFirst());
         }
+        documents.stream()
+                .skip(1)
+                .filter(document -> !document.isEmpty())
+                .forEach(document ->
+                        faults.add(at(document) + "a second YAML document would be ignored; remove the line '---'"));
     }
 
     /// @param section the keys that lead here, each followed by a dot
-    private void readSection(String section, Node node) {
-        if (!(node instanceof MappingNode mapping)) {
-            if (!isEmpty(node)) {
+    private void readSection(String section, ConfigNode node) {
+        if (!node.isMapping()) {
+            if (!node.isEmpty()) {
                 faults.add(at(node) + "expected lines of the form 'key: value'"
                         + (section.isEmpty() ? "" : " below " + section.substring(0, section.length() - 1)));
             }
             return;
         }
-        Map<String, NodeTuple> entries = new LinkedHashMap<>();
-        for (NodeTuple entry : mapping.getValue()) {
+        Map<String, ConfigNode> entries = new LinkedHashMap<>();
+        for (ConfigNode entry : node.children()) {
             // etcd matches keys in any case.
-            String key = section
-                    + (entry.getKeyNode() instanceof ScalarNode name
-                            ? name.getValue().toLowerCase(Locale.ROOT)
-                            : "?");
+            String key = section + entry.key().toLowerCase(Locale.ROOT);
             if (entries.put(key, entry) != null) {
-                warnings.add(at(entry.getKeyNode()) + key + " is repeated; only the last one is used");
+                warnings.add(at(entry) + key + " is repeated; only the last one is used");
             }
         }
         entries.forEach(this::readEntry);
     }
 
-    private void readEntry(String key, NodeTuple entry) {
-        Node value = entry.getValueNode();
-        String place = at(entry.getKeyNode());
+    private void readEntry(String key, ConfigNode value) {
+        String place = at(value);
         Optional<Flag> flag = keys.flag(key);
         if (ConfigKeys.isSection(key)) {
             readSection(key + ".", value);
         } else if (flag.isPresent()) {
             take(place + key, flag.get(), value);
-        } else if (ConfigKeys.isVital(key) && !isEmpty(value)) {
+        } else if (ConfigKeys.isVital(key) && !value.isEmpty()) {
             faults.add(place + "unknown key " + key
                     + " may affect access or data, so it is not ignored; correct or remove it");
         } else {
@@ -148,23 +131,20 @@ final class ConfigFile {
         }
     }
 
-    private void take(String place, Flag flag, Node value) {
-        if (isEmpty(value)) {
+    private void take(String place, Flag flag, ConfigNode value) {
+        if (value.isEmpty()) {
             return;
         }
         String text;
-        if (value instanceof ScalarNode scalar) {
-            text = text(flag, scalar);
-        } else if (value instanceof SequenceNode list && ConfigKeys.takesList(flag)) {
-            if (!list.getValue().stream().allMatch(ConfigFile::isItem)) {
+        if (!value.isList() && !value.isMapping()) {
+            text = text(flag, value);
+        } else if (value.isList() && ConfigKeys.takesList(flag)) {
+            if (!value.children().stream().allMatch(ConfigFile::isItem)) {
                 faults.add(place + " must be a list of plain values without commas");
                 return;
             }
             text = String.join(
-                    ",",
-                    list.getValue().stream()
-                            .map(item -> ((ScalarNode) item).getValue())
-                            .toList());
+                    ",", value.children().stream().map(ConfigNode::text).toList());
         } else {
             faults.add(place + " takes " + (ConfigKeys.takesList(flag) ? "a value or a list" : "a single value"));
             return;
@@ -179,8 +159,8 @@ final class ConfigFile {
         }
     }
 
-    private static String text(Flag flag, ScalarNode scalar) {
-        String text = scalar.getValue();
+    private static String text(Flag flag, ConfigNode scalar) {
+        String text = scalar.text();
         return switch (flag.kind()) {
             case Kind.Switch _ ->
                 Booleans.parseLenient(text).map(String::valueOf).orElse(text);
@@ -192,13 +172,14 @@ final class ConfigFile {
     }
 
     // Templates write large numbers as 8.589934592e+09.
-    private static Optional<String> integer(ScalarNode scalar) {
-        String text = scalar.getValue().replace("_", "");
+    private static Optional<String> integer(ConfigNode scalar) {
+        String text = scalar.text().replace("_", "");
         try {
-            if (scalar.getTag().equals(Tag.INT)) {
+            if (scalar.type() == JsonToken.VALUE_NUMBER_INT) {
                 return Optional.of(Long.decode(text).toString());
             }
-            return scalar.getTag().equals(Tag.FLOAT) && NUMBER.matcher(text).matches()
+            return scalar.type() == JsonToken.VALUE_NUMBER_FLOAT
+                            && NUMBER.matcher(text).matches()
                     ? Optional.of(new BigDecimal(text).toBigIntegerExact().toString())
                     : Optional.empty();
         } catch (NumberFormatException | ArithmeticException e) {
@@ -206,22 +187,11 @@ final class ConfigFile {
         }
     }
 
-    private static boolean isItem(Node node) {
-        return node instanceof ScalarNode item
-                && !isEmpty(item)
-                && !item.getValue().contains(",");
+    private static boolean isItem(ConfigNode node) {
+        return node.type().isScalarValue() && !node.isEmpty() && !node.text().contains(",");
     }
 
-    private static boolean isEmpty(Node node) {
-        return switch (node) {
-            case ScalarNode scalar ->
-                scalar.getTag().equals(Tag.NULL) || scalar.getValue().isEmpty();
-            case SequenceNode list -> list.getValue().isEmpty();
-            default -> false;
-        };
-    }
-
-    private String at(Node node) {
-        return path + ":" + (node.getStartMark().getLine() + 1) + ": ";
+    private String at(ConfigNode node) {
+        return path + ":" + node.line() + ": ";
     }
 }
