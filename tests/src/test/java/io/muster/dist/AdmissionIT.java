@@ -131,9 +131,9 @@ class AdmissionIT {
         stillServes();
         token = new V2Client(url(4)).get("/new").body().replaceAll(".*/", "");
         // gRPC starts with its first client.
-        try (Socket call = RawHttp.open(discovery.number(), RawHttp.grpcCall("/no.Service/Method", 0, ""))) {
-            RawHttp.grpcEnd(call);
-        }
+        Eventually.await("the status UNIMPLEMENTED", LIMIT, () -> RawHttp.grpcEnd(
+                        open(discovery, RawHttp.grpcCall("/no.Service/Method", 0, "")))
+                .contains("grpc-status\2" + 12));
         List<DeclaredRoute> all = programs.stream()
                 .flatMap(program -> DeclaredRoute.in(program.output()).stream())
                 .toList();
