@@ -17,12 +17,12 @@ final class V3Store {
     private static final int HEADER = 100;
 
     private final V3Auth auth = new V3Auth();
-    private final V3Keyspace keys;
+    private final V3Keys keys;
     private long consistentIndex;
     private int version;
 
     private V3Store(long maxBytes) {
-        keys = new V3Keyspace(auth, maxBytes);
+        keys = new V3Keys(auth, maxBytes);
     }
 
     /// Reads the store of a data directory. etcd may be running.

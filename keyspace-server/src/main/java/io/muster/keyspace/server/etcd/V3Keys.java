@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /// The live keys and leases of etcd's v3 store. Values stay in the file until a transaction compares them.
-final class V3Keyspace {
+final class V3Keys {
     // Fields of a request in the log.
     private static final int PUT = 4;
     private static final int DELETE = 5;
@@ -48,7 +48,7 @@ final class V3Keyspace {
     private record Write(boolean isPut, ProtoFields request) {}
 
     /// @param maxBytes the memory for the index; further keys are left out
-    V3Keyspace(V3Auth auth, long maxBytes) {
+    V3Keys(V3Auth auth, long maxBytes) {
         this.auth = auth;
         this.freeBytes = maxBytes;
     }
