@@ -25,9 +25,20 @@ has_data() {
     return 1
 }
 
+# Settings may also name a subdirectory, through the link $shared.
+is_own_used() {
+    ! is_adopted_link || return 1
+    for place in "$own" "$own"/*; do
+        ! has_data "$place" || return 0
+    done
+    return 1
+}
+
 has_muster_member() {
-    is_adopted_link || ! has_data "$own" || return 0
+    ! is_own_used || return 0
     [ ! -e "$adopted" ] || return 1
+    # Older packages wrote no member-unit.
+    ! has_data "$root/var/lib/etcd2" || return 0
     [ -e "$root/var/lib/muster/member-unit" ] || [ -e "$shared/member/identity" ] || [ -e "$shared/identity" ]
 }
 
@@ -74,14 +85,13 @@ write_drop_in() {
 }
 
 adopt() {
-    is_adopted_link || ! has_data "$own" || fail "$own holds a member; stop it and move it away first"
-    protect
-    if [ -L "$own" ]; then
-        rm "$own"
-    elif [ -e "$own" ]; then
+    ! is_own_used || fail "$own holds a member; stop it and move it away first"
+    if [ ! -L "$own" ] && [ -e "$own" ]; then
         rm -f "$own/lock"
         rmdir "$own" || fail "move $own away, then run: sh $0 adopt && systemctl daemon-reload"
     fi
+    protect
+    rm -f "$own"
     mkdir -p "${adopted%/*}"
     : >"$adopted"
     # not through $shared, so that a running member does not notice the purge
@@ -127,7 +137,7 @@ replace)
     [ -e "$postrm" ] || has_data "$shared/default" || [ -e "$adopted" ] || exit 0
     if ! has_muster_member; then
         adopt
-    elif has_data "$shared/default" && [ ! -e "$shared/default/muster" ]; then
+    elif has_data "$shared/default" && [ ! -e "$shared/default/muster" ] && [ ! -e "$shared/default/member/identity" ]; then
         echo "Muster keeps its existing member; the data of Debian's etcd-server in $shared/default is not used" >&2
     fi
     ;;

@@ -56,6 +56,23 @@ class DebianEtcdScriptTest {
     }
 
     @Test
+    void aStoppedMemberOfAnOlderPackageStaysBehindTheLink() {
+        shell("rm -r etcd && mkdir -p muster-etcd/default/member && ln -s muster-etcd etcd"
+                + " && echo ours >etcd/default/member/identity");
+        assertEquals("ours", shell("script replace 2>&1 && cat etcd/default/member/identity"));
+    }
+
+    @Test
+    void aStoppedEtcd2MemberOfAnOlderPackageIsNotReplaced() {
+        shell("mkdir -p etcd2/member && touch etcd2/member/identity && script replace && test ! -e " + DROP_IN);
+    }
+
+    @Test
+    void aRefusedAdoptionMovesNothing() {
+        shell("mkdir -p muster-etcd/lost+found && ! script replace && test ! -L etcd");
+    }
+
+    @Test
     void aConfiguredDirectoryOfAnExistingMemberIsProtected() {
         shell(
                 "touch muster/member-unit && script replace && export ETCD_DATA_DIR=$PWD/etcd/default && script prepare && "
