@@ -56,7 +56,7 @@ final class Etcd3Flags {
                 ignored("auto-compaction-mode", new Kind.Choice(List.of("periodic", "revision")), BACKEND),
                 ignored(
                         "auto-compaction-retention",
-                        new Kind.Matching("[0-9]+|" + Kind.Interval.FORM, "use a number, or a duration such as 30m"),
+                        new Kind.Matching("[0-9]*|" + Kind.Interval.FORM, "use a number, or a duration such as 30m"),
                         BACKEND),
                 ignored("unsafe-no-fsync", SWITCH, "Muster always calls fsync"),
                 ignored("max-txn-ops", COUNT, GRPC),

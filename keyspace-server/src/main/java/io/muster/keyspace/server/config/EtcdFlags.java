@@ -168,7 +168,9 @@ public final class EtcdFlags {
                 obeyed("debug", SWITCH, "false", "enable debug logging"),
                 obeyed(
                         "log-level",
-                        new Kind.Choice(List.of("debug", "info", "warn", "error", "dpanic", "panic", "fatal")),
+                        new Kind.Matching(
+                                "(?i)debug|info|warn|warning|error|dpanic|panic|fatal|",
+                                "use debug, info, warn or error"),
                         "info",
                         "minimum level: debug, info, warn or error"),
                 obeyed("log-format", new Kind.Choice(List.of("json", "console")), "", "json or console"),

@@ -4,6 +4,7 @@ import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.process.LogLevel;
 import io.muster.keyspace.server.process.PackageLevels;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /// The reader of the flags for the log.
@@ -15,9 +16,9 @@ record LogFlags(FlagValues values) {
         PackageLevels levels = reading.levels();
         boolean debug = isDebug();
         LogLevel level =
-                switch (values.text("log-level")) {
-                    case "debug", "info" -> null;
-                    case "warn" -> LogLevel.WARNING;
+                switch (levelName()) {
+                    case "debug", "info", "" -> null;
+                    case "warn", "warning" -> LogLevel.WARNING;
                     default -> LogLevel.ERROR;
                 };
         if (!debug && levels.all() == null) {
@@ -29,9 +30,13 @@ record LogFlags(FlagValues values) {
         return new LogSettings(debug, json, levels, outputs(), values.notices(), values.warnings());
     }
 
+    private String levelName() {
+        return values.text("log-level").toLowerCase(Locale.ROOT);
+    }
+
     private boolean isDebug() {
         return values.isOn("debug")
-                || values.text("log-level").equals("debug")
+                || levelName().equals("debug")
                 || (values.dialect() == Dialect.V0_4
                         && Stream.of("v", "vv", "vvv").anyMatch(values::isOn));
     }

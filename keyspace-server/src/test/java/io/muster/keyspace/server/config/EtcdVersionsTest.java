@@ -53,7 +53,7 @@ class EtcdVersionsTest {
             if (Set.of("version", "config-file", "check-config").contains(flag.name())) {
                 continue;
             }
-            String value = example(flag.kind());
+            String value = flag.name().equals("log-level") ? "warn" : example(flag.kind());
             Path file = Files.writeString(dir.resolve("etcd.yml"), flag.name() + ": '" + value + "'");
             for (FlagValues values : List.of(
                     new FlagValues(List.of("--" + flag.name() + "=" + value), Map.of()),
@@ -75,6 +75,11 @@ class EtcdVersionsTest {
                         flag.name());
             }
         }
+    }
+
+    @Test
+    void emptyRetentionMeansTheDefault() {
+        assertEquals(List.of(), new FlagValues(List.of("--auto-compaction-retention="), Map.of()).usageFaults());
     }
 
     private static String example(Kind kind) {

@@ -20,6 +20,8 @@ class LogFlagsTest {
     void levelAndFormatOfEtcd3Apply() throws StartFailure {
         assertEquals(LogLevel.WARNING, parse("--log-level=warn").levels().all());
         assertTrue(parse("--log-level=debug").debug());
+        assertTrue(parse("--log-level=DEBUG").debug());
+        assertEquals(LogLevel.WARNING, parse("--log-level=warning").levels().all());
         assertTrue(parse("--log-format=json").json());
         assertFalse(parse("--logger=zap", "--log-format=console").json());
         assertEquals(
