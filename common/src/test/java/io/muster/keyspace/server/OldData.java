@@ -26,6 +26,9 @@ public final class OldData {
     /// The keys and users that etcd itself listed for [#WITH_V3].
     public static final String V3_CONTENT = "95 v3 keys and 2 v3 users (alice, root), with v3 authentication enabled";
 
+    /// The directory `restored`, which `snapshot restore` of etcd 3.4.23 wrote. It has 20 v3 keys.
+    public static final String RESTORED = "etcd-3.4-restored.zip";
+
     private OldData() {}
 
     /// Lays one down.

@@ -14,7 +14,8 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
             if (!config.v2Requested()) {
                 throw new UnusableDataDir("refusing to start on data directory " + config.dataDir() + ": " + reason
                         + ". etcd's v3 store has " + origin.v3() + ", and Muster serves only the v2 API. Keep using"
-                        + " etcd, or set --enable-v2=true (ETCD_ENABLE_V2=true) and restrict access with"
+                        + " etcd, or set --enable-v2=true (ETCD_ENABLE_V2=true; with a configuration file,"
+                        + " 'enable-v2: true' in it) and restrict access with"
                         + " --client-cert-auth or etcdctl auth enable");
             }
             if (origin.exposure() != EtcdOrigin.Exposure.V2_OFF) {

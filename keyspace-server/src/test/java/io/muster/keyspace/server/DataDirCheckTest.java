@@ -103,6 +103,15 @@ class DataDirCheckTest {
     }
 
     @Test
+    void aDirectoryRestoredFromAV3SnapshotHasItsVersion() throws Exception {
+        OldData.unpack(OldData.RESTORED, root);
+        data = root.resolve("restored");
+        assertRefused("etcd 3.4 keeps the v2 API off by default");
+        Directories.delete(data.resolve("member/wal"));
+        assertRefused("holds 20 v3 keys");
+    }
+
+    @Test
     void aDamagedV3StoreIsNotTakenForAnOpenOne() throws Exception {
         Files.writeString(data.resolve("member/snap/db"), "garbage");
         assertRefused("member/snap/db is damaged");

@@ -63,11 +63,13 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
 
     static EtcdOrigin of(EtcdDirectory directory, EtcdState state) throws IOException {
         StoreImage image = state.image();
-        int version = state.replay().version();
+        V3Summary v3 = V3Store.summarize(directory, state.lastV3Request());
+        // After `snapshot restore`, only the v3 store has the version.
+        int version = Math.max(state.replay().version(), v3.version());
         boolean usedV2 = image.root().size() > 0
                 || !image.access().users().isEmpty()
                 || image.history().stream().anyMatch(slot -> slot.event() != null);
-        return of(version, V3Store.summarize(directory, state.lastV3Request()), version >= 304 && !usedV2);
+        return of(version, v3, version >= 304 && !usedV2);
     }
 
     /// The version as people write it, such as `3.4`.

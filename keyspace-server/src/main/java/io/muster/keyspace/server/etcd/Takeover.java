@@ -161,7 +161,7 @@ public final class Takeover {
     /// @throws UnusableDataDir when the member cannot be taken over
     private MemberIdentity identity(String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
-        if (state.replay().version() >= 306) {
+        if (origin.version() >= 306) {
             throw refused("it was written by etcd 3.6 or later, which have no v2 API"
                     + (origin.v3().isEmpty() ? "" : ", and holds " + origin.v3()));
         }
