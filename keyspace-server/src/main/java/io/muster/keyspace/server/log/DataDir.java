@@ -83,7 +83,7 @@ public final class DataDir implements MemberFiles {
         return Optional.empty();
     }
 
-    /// Fails where [#open] would, as far as that can be told without writing or locking anything.
+    /// Fails where [#open] or [Storage#open] would, as far as that can be told without writing or locking anything.
     ///
     /// @param walDir the directory of the log; null for a place below `dataDir`
     /// @throws UnusableDataDir with the reason
@@ -100,6 +100,10 @@ public final class DataDir implements MemberFiles {
             }
             checkMember(home, log);
             DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
+            if (isOurs(dataDir)) {
+                Path wal = log != null ? log : MemberDir.find(home, "wal");
+                new StorageCheck(inspect(dataDir).orElseThrow(), wal, MemberDir.find(home, "snap")).run();
+            }
         } catch (IOException e) {
             throw new UnusableDataDir("cannot use data directory " + dataDir + ": " + Reason.of(e), e);
         }

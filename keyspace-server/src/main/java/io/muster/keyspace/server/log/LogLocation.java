@@ -1,12 +1,16 @@
 package io.muster.keyspace.server.log;
 
+import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Guards against a wrong `--wal-dir`, with which a member would start under its old ID without its log, or with an
 /// outdated copy.
@@ -14,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// Every member has a log, except between the creation of its identity and of its first log file. The file
 /// `starting` marks that period, so directories of earlier releases are protected too.
 final class LogLocation {
+    private static final Logger LOG = LoggerFactory.getLogger(LogLocation.class);
     private static final String STARTING = "starting";
     private static final String WAL_DIR = "wal-dir";
 
@@ -32,8 +37,8 @@ final class LogLocation {
         boolean changed = Files.deleteIfExists(member.resolve(STARTING));
         if (walDir == null) {
             changed |= Files.deleteIfExists(file);
-        } else if (!saved(file).equals(Optional.of(walDir.toAbsolutePath()))) {
-            DataDir.write(member, WAL_DIR, walDir.toAbsolutePath() + "\n");
+        } else {
+            saveWalDir(member, walDir);
         }
         if (changed) {
             DataDir.force(member);
@@ -72,6 +77,20 @@ final class LogLocation {
         }
     }
 
+    private static void saveWalDir(Path member, Path walDir) {
+        Path file = member.resolve(WAL_DIR);
+        // The file names itself, which tells a copy of the data directory from the original.
+        String text = walDir.toAbsolutePath() + "\n" + file.toAbsolutePath() + "\n";
+        try {
+            if (Files.notExists(file) || !Files.readString(file).equals(text)) {
+                DataDir.write(member, WAL_DIR, text);
+            }
+        } catch (IOException e) {
+            // A full disk must not keep the member from starting.
+            LOG.warn("cannot save --wal-dir in {}: {}", file, Reason.of(e));
+        }
+    }
+
     private static boolean isOutdated(Path segment, Path other) throws IOException {
         return !Files.isSameFile(segment, other)
                 && Files.getLastModifiedTime(segment).compareTo(Files.getLastModifiedTime(other)) < 0
@@ -79,7 +98,14 @@ final class LogLocation {
     }
 
     private static Optional<Path> saved(Path file) throws IOException {
-        return Files.exists(file) ? Optional.of(Path.of(Files.readString(file).stripTrailing())) : Optional.empty();
+        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
+        if (lines.size() != 2) {
+            return Optional.empty();
+        }
+        // The saved log belongs to the original, which may have continued since it was copied.
+        Path original = Path.of(lines.getLast());
+        boolean isCopy = Files.exists(original) && !Files.isSameFile(original.getParent(), file.getParent());
+        return isCopy ? Optional.empty() : Optional.of(Path.of(lines.getFirst()));
     }
 
     private static Optional<Path> newestSegment(Path directory) throws IOException {

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -69,6 +70,42 @@ class LogLocationTest {
         Files.copy(original, Files.createDirectory(wal).resolve(SEGMENT));
         assertEquals(1, start(wal));
         assertRefused(null, "has an outdated copy");
+    }
+
+    @Test
+    void aCopyOfBothDirectoriesOpensAfterTheOriginalHasContinued() throws IOException {
+        start(wal);
+        Path copy = root.resolve("copy");
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve(root.relativize(file)));
+            }
+        }
+        Files.setLastModifiedTime(copy.resolve("wal").resolve(SEGMENT), FileTime.fromMillis(0));
+        start(wal);
+        data = copy.resolve("data");
+        assertEquals(1, start(copy.resolve("wal")));
+    }
+
+    @Test
+    void theCheckReadsTheLogAndRepairsNothing() throws IOException {
+        start(wal);
+        start(wal);
+        byte[] sound = Files.readAllBytes(wal.resolve(SEGMENT));
+        Path unfinished = Files.createFile(data.resolve("member/snap/1.snap.tmp"));
+        DataDir.check(data, wal);
+        assertTrue(Files.exists(unfinished));
+
+        sound[20] ^= 1;
+        Files.write(wal.resolve(SEGMENT), sound);
+        assertRefused(wal, "is damaged");
+    }
+
+    @Test
+    void theMemberStartsWhenTheLocationCannotBeSaved() throws IOException {
+        Files.createDirectories(data.resolve("member/wal-dir.tmp"));
+        start(wal);
+        assertEquals(1, start(wal));
     }
 
     @Test
