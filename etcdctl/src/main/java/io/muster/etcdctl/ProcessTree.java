@@ -73,13 +73,21 @@ final class ProcessTree {
     static void signal(ProcessHandle process, int signal) {
         if (signal == SignalRelay.TERM) {
             process.destroy();
-        } else if (process.isAlive()) {
+        } else if (process.isAlive() && !(signal == SignalRelay.INT && sharesForeground(process))) {
             call("kill", process.pid(), signal, 0);
         }
     }
 
-    private static void call(String name, long first, long second, long third) {
-        call(function(name), first, second, third);
+    // The terminal sends Ctrl-C to the whole foreground group, and many programs skip their cleanup on a second one.
+    private static boolean sharesForeground(ProcessHandle process) {
+        int foreground = call("tcgetpgrp", 0, 0, 0);
+        return foreground > 0
+                && foreground == call("getpgid", 0, 0, 0)
+                && foreground == call("getpgid", process.pid(), 0, 0);
+    }
+
+    private static int call(String name, long first, long second, long third) {
+        return call(function(name), first, second, third);
     }
 
     // On 64-bit Linux, each of these functions takes its arguments in registers and ignores surplus ones.
@@ -87,9 +95,9 @@ final class ProcessTree {
         return CLibrary.function(name, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG);
     }
 
-    private static void call(MethodHandle function, long first, long second, long third) {
+    private static int call(MethodHandle function, long first, long second, long third) {
         try {
-            int _ = (int) function.invokeExact(first, second, third);
+            return (int) function.invokeExact(first, second, third);
         } catch (Throwable e) {
             throw new IllegalStateException("the C library cannot be called", e);
         }
