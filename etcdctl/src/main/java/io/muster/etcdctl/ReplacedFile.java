@@ -28,7 +28,8 @@ final class ReplacedFile {
                         || !Files.isWritable(file)
                         || file.startsWith("/dev/stdout")
                         || file.startsWith("/dev/fd"));
-        if (special || directory == null || !Files.isWritable(directory)) {
+        boolean danglingLink = !exists && Files.isSymbolicLink(file);
+        if (special || danglingLink || directory == null || !Files.isWritable(directory)) {
             overwrite(file, content);
             return;
         }

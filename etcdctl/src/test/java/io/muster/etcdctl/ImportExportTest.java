@@ -90,6 +90,17 @@ class ImportExportTest {
     }
 
     @Test
+    void exportWritesThroughALinkToANewFile() throws IOException {
+        fill();
+        Path target = directory.resolve("target");
+        Path link = Files.createSymbolicLink(directory.resolve("link"), target);
+
+        etcdctl("export", "--to", link.toString());
+
+        assertEquals(JSON, Files.readString(target));
+    }
+
+    @Test
     void dryRunChangesNothingAndSaysWhatWouldBe() throws IOException {
         member.keys.set("/a", "1");
         member.keys.set("/b", "1");
