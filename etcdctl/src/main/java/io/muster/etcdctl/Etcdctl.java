@@ -27,11 +27,13 @@ public final class Etcdctl {
     // The verbs of these groups count their arguments themselves, with the messages of 2.3.8.
     private static final Set<String> SELF_CHECKING = Set.of("member", "user", "role", "auth");
 
+    private final List<String> args;
     private final Map<String, String> env;
     private final Terminal terminal;
     private final boolean ownsProcess;
 
-    private Etcdctl(Map<String, String> env, Terminal terminal, boolean ownsProcess) {
+    private Etcdctl(List<String> args, Map<String, String> env, Terminal terminal, boolean ownsProcess) {
+        this.args = args;
         this.ownsProcess = ownsProcess;
         this.env = env;
         this.terminal = terminal;
@@ -72,7 +74,7 @@ public final class Etcdctl {
             boolean ownsProcess) {
         Terminal terminal = new Terminal(in, out, err, Palette.ofProcess());
         try {
-            return new Etcdctl(env, terminal, ownsProcess).perform(args).number();
+            return new Etcdctl(args, env, terminal, ownsProcess).perform().number();
         } catch (CommandFailure e) {
             if (!e.lines().isEmpty()) {
                 terminal.printError(e.lines());
@@ -87,8 +89,8 @@ public final class Etcdctl {
         }
     }
 
-    private ExitCode perform(List<String> args) throws CommandFailure, InterruptedException {
-        refuseWhatIsNotUnderstood(args);
+    private ExitCode perform() throws CommandFailure, InterruptedException {
+        refuseWhatIsNotUnderstood();
         if ("3".equals(env.get("ETCDCTL_API"))) {
             return new V3Commands(env, terminal).perform(args);
         }
@@ -96,9 +98,7 @@ public final class Etcdctl {
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
-            return isV3(args)
-                    ? new V3Commands(env, terminal).perform(args)
-                    : incorrectUsage(e, Help.program(), "-timeout");
+            return isV3() ? new V3Commands(env, terminal).perform(args) : incorrectUsage(e, Help.program(), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
             return show(VERSION);
@@ -110,13 +110,13 @@ public final class Etcdctl {
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
             default ->
-                Verb.named(words.getFirst(), VerbTable.ALL) == null && isV3(args)
+                Verb.named(words.getFirst(), VerbTable.ALL) == null && isV3()
                         ? new V3Commands(env, terminal).perform(args)
                         : verb(line, words, VerbTable.ALL, "");
         };
     }
 
-    private boolean isV3(List<String> args) {
+    private boolean isV3() {
         return !env.containsKey("ETCDCTL_API") && V3Commands.knows(args);
     }
 
@@ -126,6 +126,12 @@ public final class Etcdctl {
         List<String> rest = words.subList(1, words.size());
         Verb verb = Verb.named(name, verbs);
         if (verb == null) {
+            if (path.isEmpty() && V3Commands.VERBS.contains(name)) {
+                throw new CommandFailure(
+                        ExitCode.BAD_ARGUMENTS,
+                        "Error: " + name
+                                + " is not a v2 command; ETCDCTL_API=3 etcdctl --help lists the supported v3 commands");
+            }
             show("No help topic for '" + name + "'\n");
             // Exit code 0 is that of 2.3.8, but `auth enabel` must not look like a success.
             return path.isEmpty() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
@@ -149,7 +155,9 @@ public final class Etcdctl {
             line = Arguments.ofVerb(flags, rest, operands.programAt());
             operands.refuseUnknownFlags(line);
         } catch (BadFlag e) {
-            return incorrectUsage(e, Help.verb(path, leaf), "-v");
+            return isV3()
+                    ? new V3Commands(env, terminal).perform(args)
+                    : incorrectUsage(e, Help.verb(path, leaf), "-v");
         }
         if (line.isSet(GlobalOptions.HELP)) {
             return show(Help.verb(path, leaf));
@@ -199,7 +207,7 @@ public final class Etcdctl {
         return ExitCode.OK;
     }
 
-    private void refuseWhatIsNotUnderstood(List<String> args) throws CommandFailure {
+    private void refuseWhatIsNotUnderstood() throws CommandFailure {
         if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))
                 && args.stream().anyMatch(arg -> arg.indexOf('\uFFFD') >= 0)) {
             throw new CommandFailure(

@@ -16,6 +16,23 @@ final class V3Commands {
     // The version whose options and output these commands have.
     private static final String VERSION = "etcdctl version: 3.4.23\nAPI version: 3.4\n";
 
+    /// The commands of etcdctl 3 that have no v2 command of the same name.
+    static final List<String> VERBS = List.of(
+            "alarm",
+            "check",
+            "compaction",
+            "defrag",
+            "del",
+            "endpoint",
+            "lease",
+            "make-mirror",
+            "migrate",
+            "move-leader",
+            "put",
+            "snapshot",
+            "txn",
+            "version");
+
     private static final Flag ALL_MEMBERS = Flag.toggle("cluster", "endpoint: use the client URLs of all members");
     private static final Flag DATA_DIR = Flag.text("data-dir", "restore: data directory (default NAME.etcd)");
     private static final Flag WAL_DIR = Flag.text("wal-dir", "restore: dedicated WAL directory");
@@ -26,7 +43,10 @@ final class V3Commands {
             .withDefault("etcd-cluster");
     private static final Flag PEER_URLS = Flag.text("initial-advertise-peer-urls", "restore: peer URLs of the member")
             .withDefault("http://localhost:2380");
-    private static final List<Flag> RESTORE_FLAGS = List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS);
+    private static final Flag SKIP_HASH =
+            Flag.toggle("skip-hash-check", "restore: ignored; the checksum is always verified");
+    private static final List<Flag> RESTORE_FLAGS =
+            List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS, SKIP_HASH);
     private static final List<Flag> FLAGS = Stream.of(
                     V3Options.FLAGS, List.of(ALL_MEMBERS), RESTORE_FLAGS, List.of(GlobalOptions.HELP))
             .flatMap(List::stream)
@@ -57,7 +77,9 @@ final class V3Commands {
         try {
             line = Arguments.everywhere(FLAGS, args).after(V3Options.variables(env));
         } catch (BadFlag e) {
-            throw usage(String.valueOf(e.getMessage()));
+            throw usage(
+                    e.getMessage()
+                            + "\netcdctl --help lists the supported v3 commands; for others, such as member add, set ETCDCTL_API=2");
         }
         List<String> words = line.words();
         String command = String.join(" ", words.subList(0, Math.min(2, words.size())));

@@ -26,6 +26,10 @@ final class V3Options {
             .withDefault("127.0.0.1:2379");
     private static final Flag DISCOVERY_SRV = Flag.text("discovery-srv", "domain to query for endpoint SRV records")
             .withLetter("d");
+    private static final Flag SRV_NAME = Flag.text("discovery-srv-name", "suffix of the SRV service name");
+    private static final Flag INSECURE_DISCOVERY = Flag.toggle(
+                    "insecure-discovery", "if false, SRV records without TLS are skipped")
+            .withDefault("true");
     private static final Flag USER = Flag.text("user", "user[:password]; prompts for the password if omitted");
     private static final Flag PASSWORD = Flag.text("password", "password; --user is then only the name");
     private static final Flag CERT = Flag.text("cert", "PEM client certificate for TLS");
@@ -43,6 +47,8 @@ final class V3Options {
     static final List<Flag> FLAGS = List.of(
             ENDPOINTS,
             DISCOVERY_SRV,
+            SRV_NAME,
+            INSECURE_DISCOVERY,
             WRITE_OUT,
             HEX,
             USER,
@@ -100,7 +106,9 @@ final class V3Options {
         String domain = line.text(DISCOVERY_SRV);
         return domain.isEmpty()
                 ? List.of(line.text(ENDPOINTS).split(",", -1))
-                : SrvEndpoints.of(domain).stream().map(Endpoint::url).toList();
+                : SrvEndpoints.of(domain, line.text(SRV_NAME), line.isSet(INSECURE_DISCOVERY)).stream()
+                        .map(Endpoint::url)
+                        .toList();
     }
 
     Duration commandTimeout() {

@@ -61,7 +61,11 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
         }
         print(
                 List.of("ENDPOINT", "HEALTH", "TOOK", "ERROR"),
-                List.of("Endpoint", "Health", "Took", "Error"),
+                results.stream()
+                        .map(r -> quoted("Endpoint", r.endpoint())
+                                + field("Health", r.error().isEmpty()) + field("Took", took(r))
+                                + field("Error", r.error()) + "\n")
+                        .collect(Collectors.joining()),
                 results.stream()
                         .map(r -> List.of(r.endpoint(), String.valueOf(r.error().isEmpty()), took(r), r.error()))
                         .toList(),
@@ -99,17 +103,7 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
                         "RAFT INDEX",
                         "RAFT APPLIED INDEX",
                         "ERRORS"),
-                List.of(
-                        "Endpoint",
-                        "MemberID",
-                        "Version",
-                        "DBSize",
-                        "IsLeader",
-                        "IsLearner",
-                        "RaftTerm",
-                        "RaftIndex",
-                        "RaftAppliedIndex",
-                        "Errors"),
+                results.stream().map(r -> fields(r.getKey(), r.getValue())).collect(Collectors.joining()),
                 results.stream().map(r -> row(r.getKey(), r.getValue())).toList(),
                 json -> json.list(results, (item, result) -> {
                     Status status = result.getValue();
@@ -127,31 +121,36 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
     }
 
     // The size is that of the v3 database, which a member does not have.
-    private List<String> row(String endpoint, Status status) {
+    private static List<String> row(String endpoint, Status status) {
         String index = Long.toUnsignedString(status.index());
         return List.of(
                 endpoint,
-                id(status.memberId()),
+                Long.toHexString(status.memberId()),
                 status.version(),
-                format.equals("fields") ? "0" : "0 B",
+                "0 B",
                 String.valueOf(status.leader() == status.memberId()),
                 "false",
                 Long.toUnsignedString(status.term()),
                 index,
                 index,
-                status.leader() == 0 ? "etcdserver: no leader" : "");
+                errors(status));
+    }
+
+    private static String errors(Status status) {
+        return status.leader() == 0 ? "etcdserver: no leader" : "";
     }
 
     ExitCode members() throws CommandFailure, InterruptedException {
         V3Probe probe = probe(options.endpoints());
         List<MemberInfo> members = members(probe);
-        Status status = format.equals("json") ? probe.status() : null;
+        Status status = format.equals("json") || format.equals("fields") ? probe.status() : null;
         print(
                 List.of("ID", "STATUS", "NAME", "PEER ADDRS", "CLIENT ADDRS", "IS LEARNER"),
-                List.of("ID", "Status", "Name", "PeerURL", "ClientURL", "IsLearner"),
+                (status == null ? "" : header(status))
+                        + members.stream().map(V3Status::fields).collect(Collectors.joining()),
                 members.stream()
                         .map(member -> List.of(
-                                id(member.id()),
+                                Long.toHexString(member.id()),
                                 member.name().isEmpty() ? "unstarted" : "started",
                                 member.name(),
                                 String.join(",", member.peerUrls()),
@@ -196,12 +195,8 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
         }
     }
 
-    private String id(long id) {
-        return format.equals("fields") ? Long.toUnsignedString(id) : Long.toHexString(id);
-    }
-
     // In one write, so that `grep -q` cannot close the pipe in between.
-    private void print(List<String> heads, List<String> fields, List<List<String>> rows, Consumer<JsonWriter> asJson) {
+    private void print(List<String> heads, String fields, List<List<String>> rows, Consumer<JsonWriter> asJson) {
         terminal.out()
                 .print(
                         switch (format) {
@@ -211,8 +206,7 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
                                 yield new String(json.toByteArray(), StandardCharsets.UTF_8) + "\n";
                             }
                             case "table" -> V3Table.of(heads, rows) + "\n";
-                            case "fields" ->
-                                rows.stream().map(row -> fields(fields, row)).collect(Collectors.joining());
+                            case "fields" -> fields;
                             default ->
                                 rows.stream()
                                         .map(row -> String.join(", ", row) + "\n")
@@ -220,23 +214,38 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
                         });
     }
 
-    private static String fields(List<String> names, List<String> row) {
-        StringBuilder text = new StringBuilder();
-        for (int i = 0; i < names.size(); i++) {
-            String name = names.get(i);
-            boolean isUrl = name.endsWith("URL");
-            boolean quoted =
-                    isUrl || List.of("Endpoint", "Name", "Status", "Version").contains(name);
-            for (String value : isUrl ? List.of(row.get(i).split(",", -1)) : List.of(row.get(i))) {
-                text.append('"').append(name).append("\" : ");
-                text.append(
-                        quoted
-                                ? new String(new JsonWriter().string(value).toByteArray(), StandardCharsets.UTF_8)
-                                : value);
-                text.append('\n');
-            }
-        }
-        return text.append('\n').toString();
+    private static String header(Status status) {
+        return unsigned("ClusterID", status.clusterId())
+                + unsigned("MemberID", status.memberId())
+                + unsigned("Revision", status.revision())
+                + unsigned("RaftTerm", status.term());
+    }
+
+    private static String fields(String endpoint, Status status) {
+        return header(status) + quoted("Version", status.version()) + field("DBSize", 0)
+                + unsigned("Leader", status.leader()) + field("IsLearner", false)
+                + unsigned("RaftIndex", status.index())
+                + unsigned("RaftTerm", status.term()) + unsigned("RaftAppliedIndex", status.index())
+                + field("Errors", "[" + errors(status) + "]") + quoted("Endpoint", endpoint) + "\n";
+    }
+
+    private static String fields(MemberInfo member) {
+        StringBuilder text = new StringBuilder(unsigned("ID", member.id())).append(quoted("Name", member.name()));
+        member.peerUrls().forEach(url -> text.append(quoted("PeerURL", url)));
+        member.clientUrls().forEach(url -> text.append(quoted("ClientURL", url)));
+        return text + field("IsLearner", false) + "\n";
+    }
+
+    private static String unsigned(String name, long value) {
+        return field(name, Long.toUnsignedString(value));
+    }
+
+    private static String quoted(String name, String value) {
+        return field(name, new String(new JsonWriter().string(value).toByteArray(), StandardCharsets.UTF_8));
+    }
+
+    private static String field(String name, Object value) {
+        return "\"" + name + "\" : " + value + "\n";
     }
 
     private static String took(Health result) {

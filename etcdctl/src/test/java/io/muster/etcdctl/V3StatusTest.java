@@ -55,6 +55,28 @@ class V3StatusTest {
                 .out()
                 .contains("\"members\":[{\"ID\":48879,\"name\":\"one\",\"peerURLs\":["));
         assertTrue(etcdctl("endpoint status").out().contains(", beef, 2.3.8, 0 B, true, false, "));
+        assertTrue(etcdctl("endpoint status -w fields").out().contains("\"DBSize\" : 0\n\"Leader\" : 48879\n"));
+        assertTrue(etcdctl("member list -w fields").out().startsWith("\"ClusterID\" : "));
+    }
+
+    @Test
+    void v3CommandDoesNotSucceedAsAnUnknownHelpTopic() {
+        assertEquals(1, CommandLine.run(Map.of(), "", List.of("put", "a", "b")).exitCode());
+        assertEquals(
+                1,
+                CommandLine.run(Map.of("ETCDCTL_API", "2"), "", List.of("endpoint", "health"))
+                        .exitCode());
+    }
+
+    @Test
+    void memberListWithV3OptionsNeedsNoApiVariable() {
+        var out = new ByteArrayOutputStream();
+        var stream = new PrintStream(out, false, StandardCharsets.UTF_8);
+        List<String> args = List.of("member", "list", "-w", "table", "--command-timeout=60s");
+        Map<String, String> env = Map.of("ETCDCTL_ENDPOINTS", member.url());
+
+        assertEquals(0, Etcdctl.run(args, env, InputStream.nullInputStream(), stream, stream));
+        assertTrue(out.toString(StandardCharsets.UTF_8).contains("|  ID  | STATUS  | NAME |"));
     }
 
     @Test
