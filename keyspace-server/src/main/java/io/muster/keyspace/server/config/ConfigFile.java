@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The settings in the YAML or JSON file of `--config-file`, as flag values. Null and empty values count as absent.
 final class ConfigFile {
@@ -45,10 +46,13 @@ final class ConfigFile {
         } catch (CharacterCodingException e) {
             file.faults.add("the configuration file " + path + " is not UTF-8 text; save it as UTF-8");
         } catch (JsonProcessingException e) {
-            // The rest of the message quotes the line, which may hold a password.
+            // The indented lines of the message quote the file, which may hold a password.
             file.faults.add("the configuration file " + path + " is not valid YAML or JSON: "
                     + (e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ")
-                    + e.getOriginalMessage().lines().findFirst().orElse("it is malformed"));
+                    + e.getOriginalMessage()
+                            .lines()
+                            .filter(line -> !line.isEmpty() && !line.startsWith(" "))
+                            .collect(Collectors.joining(": ")));
         } catch (IOException | InvalidPathException e) {
             file.faults.add("the configuration file " + path + " cannot be read: " + Reason.of(e)
                     + "; check --config-file and ETCD_CONFIG_FILE");

@@ -131,6 +131,7 @@ class ConfigFileTest {
                 "election-timeout: 1s                               | invalid value \"1s\"",
                 "compat: 0.4                                        | --compat=0.4",
                 "name: [a                                           | not valid YAML or JSON: line 1",
+                "name: @a                                           | cannot start any token",
                 "ETCD_NAME=a                                        | key: value"
             })
     void refusesByName(String text, String message) {
