@@ -29,41 +29,37 @@ record QueuePusher(RetryingClient client, Key queue) {
 
     /// Returns the creation of the item.
     Event push(String value) throws CommandFailure, InterruptedException {
-        Result reservation =
-                client.send(new Command.Set(queue.child(RESERVATION), false, "", Duration.ofSeconds(1), false));
-        if (reservation.reply() instanceof Reply.Refused) {
-            // A role may permit only the queue's own key, which is enough for a single POST.
-            var post = V2Request.of(new Command.CreateInOrder(queue, false, value, null));
-            return KeysResponse.to(HttpRequest.of(post), client.cluster()).event();
-        }
-        long reserved = reservation.event().index();
-        Key item = queue.child(String.format(Locale.ROOT, "%020d", reserved));
-        HttpRequest creation = CompactForm.request(new Command.Create(item, false, value, null));
-        History history = new History(item, reserved);
         for (int attempt = 1; ; attempt++) {
+            Result reservation =
+                    client.send(new Command.Set(queue.child(RESERVATION), false, "", Duration.ofSeconds(1), false));
+            if (reservation.reply() instanceof Reply.Refused) {
+                // A role may permit only the queue's own key, which is enough for a single POST.
+                var post = V2Request.of(new Command.CreateInOrder(queue, false, value, null));
+                return KeysResponse.to(HttpRequest.of(post), client.cluster()).event();
+            }
+            long reserved = reservation.event().index();
+            Key item = queue.child(String.format(Locale.ROOT, "%020d", reserved));
             try {
-                HttpResponse response = client.cluster().ask(creation);
-                Reply reply = KeysResponse.read(response);
-                // After an earlier attempt, the key may exist because that one arrived late.
-                if (attempt == 1 || !KeysResponse.isRefusal(reply, ErrorCode.KEY_EXISTS)) {
-                    return KeysResponse.of(reply, response).event();
-                }
+                HttpResponse response =
+                        client.cluster().ask(CompactForm.request(new Command.Create(item, false, value, null)));
+                return KeysResponse.of(KeysResponse.read(response), response).event();
             } catch (ClusterUnavailable e) {
+                Optional<Event> created = e.isOutcomeUnknown() ? findCreation(item, reserved) : Optional.empty();
+                if (created.isPresent()) {
+                    return created.get();
+                }
                 if (attempt >= ATTEMPTS_MAX) {
                     throw e.asError(ExitCode.SERVER_ERROR);
                 }
-            }
-            Optional<Event> created = findCreation(item, history);
-            if (created.isPresent()) {
-                return created.get();
             }
             Thread.sleep(RetryingClient.PAUSE);
         }
     }
 
     // A worker may already have removed the item, so only the history can tell. A watch blocks if there is no event;
-    // therefore a directory, which workers ignore, is created under the item's key as an end marker.
-    private Optional<Event> findCreation(Key item, History history) throws CommandFailure, InterruptedException {
+    // therefore a directory, which workers ignore, is created under the item's key as an end marker. If the item was
+    // not created, the marker stays and rejects a request that arrives late.
+    private Optional<Event> findCreation(Key item, long reserved) throws CommandFailure, InterruptedException {
         try {
             Result marked = client.send(new Command.Create(item, true, "", MARKER_TTL));
             if (marked.isRefusal(ErrorCode.KEY_EXISTS)) {
@@ -76,34 +72,27 @@ record QueuePusher(RetryingClient client, Key queue) {
             } else {
                 marked.event();
             }
-            Event first = history.nextCreation(client);
-            // The key is the marker by now, or a worker has removed the item.
+            Event first = firstCreation(item, reserved);
+            if (first.node().dir()) {
+                return Optional.empty();
+            }
+            // A worker has removed the item, so this can only remove the marker.
             client.send(new Command.Delete(item, true, false));
-            return first.node().dir() ? Optional.empty() : Optional.of(first);
+            return Optional.of(first);
         } catch (CommandFailure e) {
             throw new CommandFailure(e.code(), e.lines().strip() + "\nthe value may have been pushed as " + item);
         }
     }
 
-    /// The events of one key, in order.
-    private static final class History {
-        private final Key key;
-        private long index;
-
-        History(Key key, long index) {
-            this.key = key;
-            this.index = index;
-        }
-
-        Event nextCreation(RetryingClient client) throws CommandFailure, InterruptedException {
-            while (true) {
-                var watch = V2Request.of(new WatchRequest(key, false, false, index + 1));
-                Event event = client.send(HttpRequest.of(watch)).event();
-                index = event.index();
-                if (event.action() == Action.CREATE) {
-                    return event;
-                }
+    private Event firstCreation(Key item, long after) throws CommandFailure, InterruptedException {
+        long index = after;
+        while (true) {
+            var watch = V2Request.of(new WatchRequest(item, false, false, index + 1));
+            Event event = client.send(HttpRequest.of(watch)).event();
+            if (event.action() == Action.CREATE) {
+                return event;
             }
+            index = event.index();
         }
     }
 }

@@ -24,6 +24,8 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
     private static final String CLAIMS = "_taken";
     private static final String VALUE = "ETCD_QUEUE_VALUE";
     private static final String KEY = "ETCD_QUEUE_KEY";
+    // Longer than another worker retries the removal and the receipt.
+    private static final Duration RECEIPT_TTL = Duration.ofMinutes(3);
 
     /// Takes the first value, which stays in the queue until it is printed, or until the program succeeds with it.
     ExitCode take() throws CommandFailure, InterruptedException {
@@ -56,16 +58,11 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
     private Optional<ExitCode> take(Key key) throws CommandFailure, InterruptedException {
         Key claim = pop.queue().child(CLAIMS).child(key.name());
         String owner = UUID.randomUUID().toString();
-        Result created = client.send(new Command.Create(claim, false, owner, pop.ttl()));
-        if (created.repeated() && created.isRefusal(ErrorCode.KEY_EXISTS)) {
-            created = client.send(new Command.CompareAndSwap(claim, owner, pop.ttl(), new Condition(owner, 0), false));
-        }
-        if (created.isRefusal(ErrorCode.KEY_EXISTS)
-                || created.isRefusal(ErrorCode.COMPARE_FAILED)
-                || created.isRefusal(ErrorCode.KEY_NOT_FOUND)) {
+        Optional<Result> created = acquire(client, claim, owner, pop.ttl());
+        if (created.isEmpty()) {
             return Optional.empty();
         }
-        try (Presence taken = Presence.ofShared(client, created, pop.ttl())) {
+        try (Presence taken = Presence.ofShared(client, created.get(), pop.ttl())) {
             Result found = client.read(key);
             if (found.isRefusal(ErrorCode.KEY_NOT_FOUND) || !taken.loss().isEmpty()) {
                 return Optional.empty();
@@ -73,7 +70,7 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
             Node item = found.event().node();
             ExitCode code = pop.program().isEmpty() ? print(item) : run(item, taken);
             if (code.equals(ExitCode.OK)) {
-                remove(item, taken);
+                remove(item, owner);
             }
             return Optional.of(code);
         }
@@ -117,18 +114,39 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
         }
     }
 
-    /// Only one who takes a value succeeds here.
-    private void remove(Node item, Presence taken) throws CommandFailure, InterruptedException {
-        Result removal = client.patient().send(new Command.Delete(item.key(), false, false));
-        if (!removal.isRefusal(ErrorCode.KEY_NOT_FOUND)) {
+    /// Only one worker succeeds here. After a lost response, a worker cannot tell who removed the item, so the
+    /// first to create a receipt counts.
+    private void remove(Node item, String owner) throws CommandFailure, InterruptedException {
+        RetryingClient patient = client.patient();
+        Result removal = patient.send(new Command.Delete(item.key(), false, false));
+        boolean missing = removal.isRefusal(ErrorCode.KEY_NOT_FOUND);
+        if (!missing) {
             removal.event();
-        } else if (!removal.repeated()
-                || taken.removed().isDone()
-                || !taken.untilEnd().isPositive()) {
+        }
+        // Hidden, so that it is no claim. The index distinguishes items that had the same key.
+        Key receipt = pop.queue().child(CLAIMS).child("_" + Long.toUnsignedString(item.createdIndex()));
+        if ((missing && !removal.repeated())
+                || acquire(patient, receipt, owner, RECEIPT_TTL).isEmpty()) {
             throw CommandFailure.error(
                     ExitCode.SERVER_ERROR,
                     "another worker may have taken " + item.key() + ", too, because the claim expired: see --ttl");
         }
+    }
+
+    /// Creates a key, also if a response is lost. Empty when another worker has it.
+    private static Optional<Result> acquire(RetryingClient client, Key key, String owner, Duration ttl)
+            throws CommandFailure, InterruptedException {
+        Result created = client.send(new Command.Create(key, false, owner, ttl));
+        if (created.repeated() && created.isRefusal(ErrorCode.KEY_EXISTS)) {
+            created = client.send(new Command.CompareAndSwap(key, owner, ttl, new Condition(owner, 0), false));
+        }
+        if (created.isRefusal(ErrorCode.KEY_EXISTS)
+                || created.isRefusal(ErrorCode.COMPARE_FAILED)
+                || created.isRefusal(ErrorCode.KEY_NOT_FOUND)) {
+            return Optional.empty();
+        }
+        created.event();
+        return Optional.of(created);
     }
 
     private static void refuseForeign(List<Node> items) throws CommandFailure {

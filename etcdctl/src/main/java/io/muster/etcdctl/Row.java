@@ -21,10 +21,11 @@ record Row(RetryingClient client, Key directory, Terminal terminal) {
     Presence awaitTurn(HoldVerbs wanted) throws CommandFailure, InterruptedException {
         var creation = new Command.CreateInOrder(directory, false, wanted.value(), wanted.ttl());
         while (true) {
-            Presence place = Presence.of(client, client.send(creation), wanted.ttl());
+            RetryingClient.Result created = client.send(creation);
+            Presence place = Presence.of(client, created, wanted.ttl());
             boolean first = false;
             try {
-                first = isFirst(place, wanted);
+                first = isFirst(place, wanted, created.repeated());
             } finally {
                 if (!first) {
                     place.abandon();
@@ -37,7 +38,10 @@ record Row(RetryingClient client, Key directory, Terminal terminal) {
     }
 
     /// False when the place was lost meanwhile, as on a machine that was asleep.
-    private boolean isFirst(Presence place, HoldVerbs wanted) throws CommandFailure, InterruptedException {
+    ///
+    /// @param repeated whether a lost response may have left a second entry
+    private boolean isFirst(Presence place, HoldVerbs wanted, boolean repeated)
+            throws CommandFailure, InterruptedException {
         ChangeWait changes = new ChangeWait(client.cluster(), terminal);
         long told = 0;
         while (true) {
@@ -60,6 +64,13 @@ record Row(RetryingClient client, Key directory, Terminal terminal) {
                 continue;
             }
             Node holder = row.getFirst();
+            if (repeated && wanted.limit().end().hasPassed() && wanted.value().equals(holder.value())) {
+                // Candidates may share a value, so the entry can be neither removed nor reported as a rival's.
+                throw CommandFailure.error(
+                        ExitCode.SERVER_ERROR,
+                        "a response was lost, and " + holder.key() + " may be this client's own entry; try again in "
+                                + holder.ttlSeconds() + " s");
+            }
             wanted.limit().check(holder.value() + " has " + holder.key());
             if (holder.createdIndex() != told) {
                 told = holder.createdIndex();

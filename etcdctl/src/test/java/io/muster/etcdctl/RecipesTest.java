@@ -216,8 +216,45 @@ class RecipesTest {
             CommandLine pushed = etcdctl("queue", "push", queue, "x");
             assertEquals("x\n", pushed.out(), pushed.err());
             assertEquals("x\n", etcdctl("queue", "pop", "-n", queue).out());
-            assertEquals("", etcdctl("ls", "/queues/" + queue).out());
+            assertEquals(1, etcdctl("queue", "pop", "-n", queue).exitCode());
         }
+    }
+
+    @Test
+    void lateRequestsOfAPushNeitherRemoveNorRepeatTheValue() {
+        member.fail("PUT /v2/keys/queues/jobs/0", 1);
+        assertEquals("x\n", etcdctl("queue", "push", "jobs", "x").out());
+
+        assertEquals(
+                List.of(),
+                member.requests().stream().filter(r -> r.startsWith("DELETE")).toList());
+        assertEquals(4, etcdctl("mk", "/queues/jobs/00000000000000000001", "x").exitCode());
+        assertEquals("x\n", etcdctl("queue", "pop", "-n", "jobs").out());
+    }
+
+    @Test
+    void onlyOneWorkerSucceedsAfterALostResponse() {
+        etcdctl("queue", "push", "jobs", "x");
+        String name = "00000000000000000001";
+        CompletableFuture<Integer> other = new CompletableFuture<>();
+        // The removal fails, the claim expires, and another worker takes the item.
+        member.fail("DELETE /v2/keys/queues/jobs/0", () -> {
+            etcdctl("rm", "/queues/jobs/_taken/" + name);
+            other.complete(etcdctl("queue", "pop", "--ttl", "600", "jobs").exitCode());
+        });
+
+        CommandLine first =
+                etcdctl("--timeout", "60s", "--total-timeout", "60s", "queue", "pop", "--ttl", "600", "jobs");
+        assertEquals(List.of(4, 0), List.of(first.exitCode(), other.join()), first.err());
+    }
+
+    @Test
+    void electDoesNotMistakeItsOwnEntryForARival() {
+        member.loseResponse("POST /v2/keys/elections/front", () -> {});
+
+        CommandLine refused = etcdctl("elect", "-n", "-E0", "--ttl", "600", "front", "me", "true");
+        assertEquals(4, refused.exitCode());
+        assertTrue(refused.err().contains("may be this client's own entry"), refused.err());
     }
 
     @Test

@@ -28,6 +28,7 @@ public final class TestMember implements AutoCloseable {
     private final Map<String, Answered> canned = new ConcurrentHashMap<>();
 
     private final Map<String, Runnable> lost = new ConcurrentHashMap<>();
+    private final Map<String, Runnable> dropped = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> failing = new ConcurrentHashMap<>();
 
     final ManualClock clock = new ManualClock(Instant.parse("2030-01-01T00:00:00.5Z"));
@@ -86,6 +87,13 @@ public final class TestMember implements AutoCloseable {
         failing.put(start, new AtomicInteger(times));
     }
 
+    /// The same for one request.
+    ///
+    /// @param meanwhile runs before the response
+    void fail(String start, Runnable meanwhile) {
+        dropped.put(start, meanwhile);
+    }
+
     /// Lets the keyspace respond to a request again.
     void restore(String methodAndPath) {
         canned.remove(methodAndPath);
@@ -128,12 +136,16 @@ public final class TestMember implements AutoCloseable {
     }
 
     private boolean disturb(HttpExchange exchange, String request, String body) {
-        for (String start : List.copyOf(lost.keySet())) {
-            Runnable meanwhile = request.startsWith(start) ? lost.remove(start) : null;
-            if (meanwhile != null) {
-                keys.write(exchange, body);
-                meanwhile.run();
-                return true;
+        for (Map<String, Runnable> rules : List.of(lost, dropped)) {
+            for (String start : List.copyOf(rules.keySet())) {
+                Runnable meanwhile = request.startsWith(start) ? rules.remove(start) : null;
+                if (meanwhile != null) {
+                    if (rules == lost) {
+                        keys.write(exchange, body);
+                    }
+                    meanwhile.run();
+                    return true;
+                }
             }
         }
         return failing.entrySet().stream()
