@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class LargeResponse {
     private static final int LEAST_CHARS = 32 << 10;
 
+    /// A response or backlog up to this size does not count against the budget for responses.
+    static final int UNCOUNTED_BYTES = 8 << 10;
+
     /// The memory of a response while it is sent: the encoder's piece, its copy in transit, and a thread.
     static final int SENDING_BYTES = 160 << 10;
 

@@ -18,6 +18,7 @@ import org.eclipse.jetty.util.Callback;
 /// The writer of responses. It sets all headers that etcd sends.
 final class ResponseWriter {
     private static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
+    private static final int SHORT_CAUSE_CHARS = 1_000;
 
     private final HttpField clusterId;
     private final Supplier<RaftStatus> raft;
@@ -65,7 +66,26 @@ final class ResponseWriter {
                 keyHeaders(response, failure.index());
             }
         }
-        response.write(true, ByteBuffer.wrap(body), callback);
+        int size = body.length;
+        if (size <= LargeResponse.UNCOUNTED_BYTES) {
+            response.write(true, ByteBuffer.wrap(body), callback);
+        } else if (usage.responseBytes.enter(size)) {
+            response.write(true, ByteBuffer.wrap(body), Callback.from(callback, () -> usage.responseBytes.leave(size)));
+        } else {
+            writeWithoutRoom(outcome, response, callback);
+        }
+    }
+
+    // An event waits for room. A failure is understood without all of its cause.
+    private void writeWithoutRoom(Outcome outcome, Response response, Callback callback) {
+        switch (outcome) {
+            case Event event -> LargeResponse.send(event, dialect, usage, response, callback);
+            case Failure failure -> {
+                String cause = Failure.excerpt(failure.cause(), SHORT_CAUSE_CHARS);
+                byte[] body = dialect.body(new Failure(failure.code(), cause, failure.index()));
+                response.write(true, ByteBuffer.wrap(body), callback);
+            }
+        }
     }
 
     private void head(Event event, Response response) {

@@ -20,9 +20,6 @@ final class WatchResponse implements Watch.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(WatchResponse.class);
     private static final int UNSENT_BYTES_MAX = 4 << 20;
 
-    // A smaller backlog does not count against the budget for responses.
-    private static final int UNCOUNTED_BYTES = 8 << 10;
-
     private final Request request;
     private final FanoutLane lane;
     private final boolean stream;
@@ -113,6 +110,11 @@ final class WatchResponse implements Watch.Listener {
         }
     }
 
+    /// Counts a line against the budget until the client has read it; false if there is no room.
+    boolean hasRoomFor(byte[] line) {
+        return line.length <= LargeResponse.UNCOUNTED_BYTES || count(line.length);
+    }
+
     /// Takes a line for the client; called by the fan-out only.
     void send(byte[] line) {
         if (!admitsBacklog(writer.add(line))) {
@@ -125,18 +127,19 @@ final class WatchResponse implements Watch.Listener {
         }
     }
 
-    /// Takes an event that is too large for a line, or that follows such an event; called by the fan-out only.
-    ///
-    /// @return false if it is neither
-    boolean relays(Event event, Dialect dialect) {
+    /// Whether an event is too large for a line, or follows a relayed one.
+    boolean needsRelay(Event event) {
         EventRelay through = relay;
-        boolean behind = through != null && through.isBusy();
-        if (!behind && LargeResponse.chars(event, EventRelay.LARGE_CHARS) <= EventRelay.LARGE_CHARS) {
-            return false;
-        }
+        return (through != null && through.isBusy())
+                || LargeResponse.chars(event, EventRelay.LARGE_CHARS) > EventRelay.LARGE_CHARS;
+    }
+
+    /// Takes an event to send piece by piece, when the budget has room; called by the fan-out only.
+    void relay(Event event, Dialect dialect) {
+        EventRelay through = relay;
         synchronized (this) {
             if (ended) {
-                return true;
+                return;
             }
             through = through == null ? new EventRelay(this, dialect, usage) : through;
             relay = through;
@@ -144,7 +147,6 @@ final class WatchResponse implements Watch.Listener {
         if (admitsBacklog(through.add(event)) && !stream) {
             finish();
         }
-        return true;
     }
 
     /// Takes a part of a line from the relay.
@@ -163,7 +165,7 @@ final class WatchResponse implements Watch.Listener {
     }
 
     private boolean admitsBacklog(long bytes) {
-        if (bytes <= UNCOUNTED_BYTES || (bytes <= UNSENT_BYTES_MAX && count(bytes))) {
+        if (bytes <= LargeResponse.UNCOUNTED_BYTES || (bytes <= UNSENT_BYTES_MAX && count(bytes))) {
             return true;
         }
         hangUp("the client reads too slowly");
