@@ -12,7 +12,6 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.server.ConnectionFactory;
-import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -41,8 +40,8 @@ final class PeerListener implements AutoCloseable {
         threads.setDaemon(true);
         Server server = new Server(threads);
         for (PeerPort.Listen listen : addresses) {
-            List<ConnectionFactory> protocols =
-                    new ArrayList<>(List.of(new DetectorConnectionFactory(links), HttpServerSetup.protocol(usage)));
+            List<ConnectionFactory> protocols = new ArrayList<>(
+                    List.of(new ProtocolDetector(links, usage.patience()), HttpServerSetup.protocol(usage)));
             if (listen.tls() != null) {
                 protocols.addFirst(listen.tls().before(protocols.getFirst().getProtocol()));
             }
