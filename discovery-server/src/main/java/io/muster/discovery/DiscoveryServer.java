@@ -24,6 +24,7 @@ import io.muster.discovery.http.TokenAdminApi;
 import io.muster.discovery.http.TokenRouter;
 import io.muster.discovery.http.TokenRoutes;
 import io.muster.discovery.http.TokenStatusApi;
+import io.muster.discovery.http.ViewSender;
 import io.muster.discovery.page.NewTokenForm;
 import io.muster.discovery.page.PageHandler;
 import io.muster.discovery.registry.Registry;
@@ -99,10 +100,11 @@ public final class DiscoveryServer implements AutoCloseable {
         RequestLimits limits = config.edge().limits();
         Routes routes = new Routes("discovery", new ServiceGatekeeper(config.admin()));
         pages.addTo(routes, limits.body());
+        ViewSender views = new ViewSender(usage.responseBytes);
         if (config.admin().isPresent()) {
-            new TokenAdminApi(registry).addTo(routes, limits.body());
+            new TokenAdminApi(registry, views).addTo(routes, limits.body());
         }
-        new TokenStatusApi(registry, urls, clock).addTo(routes, limits.body());
+        new TokenStatusApi(registry, views, urls, clock).addTo(routes, limits.body());
         keys.addTo(routes, limits.body());
         new ServiceApi(registry, metrics, urls, config.permissive()).addTo(routes, limits.body());
         NewTokenLimiter newTokens = new NewTokenLimiter(

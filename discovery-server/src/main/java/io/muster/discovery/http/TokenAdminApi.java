@@ -9,12 +9,10 @@ import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
-import io.muster.keyspace.wire.JsonWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,9 +23,11 @@ public final class TokenAdminApi {
     private static final int LIMIT_MAX = 1000;
 
     private final Registry registry;
+    private final ViewSender views;
 
-    public TokenAdminApi(Registry registry) {
+    public TokenAdminApi(Registry registry, ViewSender views) {
         this.registry = registry;
+        this.views = views;
     }
 
     /// Adds the routes.
@@ -37,8 +37,7 @@ public final class TokenAdminApi {
         String one = "/admin/tokens/{token}";
         for (String method : List.of("GET", "HEAD")) {
             routes.addBlocking(admin(method, "/admin/tokens", Body.IGNORED), this::list);
-            routes.addBlocking(
-                    admin(method, one, Body.IGNORED), onToken((context, token) -> show(context, registry.view(token))));
+            routes.addBlocking(admin(method, one, Body.IGNORED), onToken(this::show));
         }
         routes.addBlocking(admin("PUT", one, form), onToken(this::resize));
         routes.addBlocking(
@@ -47,7 +46,7 @@ public final class TokenAdminApi {
                         done(context, registry.administration().delete(token))));
         routes.addBlocking(admin("POST", one + "/expire", Body.IGNORED), onToken((context, token) -> {
             if (done(context, registry.administration().expire(token))) {
-                show(context, registry.view(token));
+                show(context, token);
             }
         }));
         routes.addBlocking(admin("DELETE", one + "/members/{id}", Body.IGNORED), onToken((context, token) -> {
@@ -55,7 +54,7 @@ public final class TokenAdminApi {
                     context,
                     registry.administration()
                             .removeMember(token, Exchange.of(context).segment("id")))) {
-                show(context, registry.view(token));
+                show(context, token);
             }
         }));
         routes.add(admin(Route.ANY_METHOD, "/admin/*", Body.IGNORED), PlainResponse::notFound);
@@ -87,12 +86,9 @@ public final class TokenAdminApi {
             refuse(context, ErrorCode.INVALID_FIELD, "limit must be a number from 1 to " + LIMIT_MAX);
             return;
         }
-        List<TokenView> views = registry.administration().list(after, limit);
-        JsonWriter json = new JsonWriter().open().member("tokens", views, TokenViewJson::write);
-        if (views.size() == limit) {
-            json.member("next", views.getLast().token().name());
-        }
-        context.contentType(PlainResponse.JSON).result(json.close().toByteArray());
+        views.send(
+                context,
+                () -> Optional.of(TokenViewJson.of(registry.administration().list(after, limit))));
     }
 
     private static int limit(String text) {
@@ -112,7 +108,7 @@ public final class TokenAdminApi {
                 throw new ClusterSize.Refused("the new size is missing: add size=N");
             }
             if (done(context, registry.administration().resize(token, ClusterSize.parse(size, false)))) {
-                show(context, registry.view(token));
+                show(context, token);
             }
         } catch (ClusterSize.Refused refused) {
             refuse(context, ErrorCode.INVALID_FIELD, refused.line());
@@ -128,10 +124,8 @@ public final class TokenAdminApi {
         return found;
     }
 
-    private static void show(Context context, Optional<TokenView> view) {
-        if (view.isPresent()) {
-            context.status(200).contentType(PlainResponse.JSON).result(TokenViewJson.write(view.get()));
-        } else {
+    private void show(Context context, Token token) throws RegistryUnavailable {
+        if (!views.send(context, () -> registry.view(token).map(TokenViewJson::of))) {
             refuse(context, ErrorCode.KEY_NOT_FOUND, context.path());
         }
     }

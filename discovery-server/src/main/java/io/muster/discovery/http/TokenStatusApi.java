@@ -10,7 +10,6 @@ import io.muster.discovery.registry.BootReportStore;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.discovery.registry.TokenView;
 import io.muster.discovery.registry.TokenView.BootReport;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -28,11 +27,13 @@ public final class TokenStatusApi {
     private static final String REPORT = "/{token}/_report/{id}";
 
     private final Registry registry;
+    private final ViewSender views;
     private final PublicUrl publicUrl;
     private final InstantSource clock;
 
-    public TokenStatusApi(Registry registry, PublicUrl publicUrl, InstantSource clock) {
+    public TokenStatusApi(Registry registry, ViewSender views, PublicUrl publicUrl, InstantSource clock) {
         this.registry = registry;
+        this.views = views;
         this.publicUrl = publicUrl;
         this.clock = clock;
     }
@@ -54,16 +55,15 @@ public final class TokenStatusApi {
 
     private void showStatus(Context context) throws RegistryUnavailable {
         Optional<Registry.ResolvedToken> named = named(context);
-        Optional<TokenView> view = named.isPresent() ? registry.view(named.get().token()) : Optional.empty();
-        if (view.isPresent()) {
-            context.contentType(PlainResponse.JSON)
-                    .result(
-                            named.get().mayRegister()
-                                    ? TokenViewJson.write(view.get(), invitation(context))
-                                    : TokenViewJson.write(view.get()));
-        } else {
+        if (named.isEmpty() || !views.send(context, () -> status(named.get(), context))) {
             PlainResponse.failure(context, unknown(context));
         }
+    }
+
+    private Optional<ViewSender.View> status(Registry.ResolvedToken named, Context context) throws RegistryUnavailable {
+        return registry.view(named.token())
+                .map(view ->
+                        named.mayRegister() ? TokenViewJson.of(view, invitation(context)) : TokenViewJson.of(view));
     }
 
     private void showReport(Context context) throws RegistryUnavailable {

@@ -35,11 +35,11 @@ public final class JsonWriter {
     }
 
     /// @param sink the receiver of the text, piece by piece; [#drainTo] passes the last one
-    JsonWriter(ByteSink sink) {
+    public JsonWriter(ByteSink sink) {
         out = new ByteWriter(PIECE, sink);
     }
 
-    void drainTo(ByteSink sink) {
+    public void drainTo(ByteSink sink) {
         out.drainTo(sink);
     }
 
