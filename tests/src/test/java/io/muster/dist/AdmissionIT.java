@@ -7,164 +7,42 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.admission.Audience;
 import io.muster.admission.Body;
 import io.muster.admission.Nesting;
-import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
-import io.muster.testing.Ports;
-import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
-/// Sends bad requests to every route that the running programs have registered, each program with a heap of 256 MB.
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class AdmissionIT {
+/// Sends bad requests to every route that the running programs have registered.
+class AdmissionIT extends AdmissionFixture {
 
-    private static final Duration LIMIT = Duration.ofMinutes(3);
-    private static final String JAVA =
-            "-Xmx256m -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 " + DeclaredRoute.LOGGING;
-    private static final String TIMEOUT = "--client-timeout=3000";
-    private static final String SECRET = "a-secret-of-the-administrator";
+    private static final int INVALID_ARGUMENT = 3;
+    private static final int RESOURCE_EXHAUSTED = 8;
     private static final String UNKNOWN_TOKEN = "0".repeat(32);
     private static final String PAGE = "Accept: text/html\r\n";
     private static final String FORM = "Content-Type: application/x-www-form-urlencoded\r\n";
-    private static final String BEARER = "Authorization: Bearer " + SECRET + "\r\n";
-    private static final String ROOT = "Authorization: Basic "
-            + Base64.getEncoder().encodeToString(("root:" + SECRET).getBytes(StandardCharsets.UTF_8)) + "\r\n";
-
-    /// @param probe a path that responds with 200 while the port serves
-    private record Port(int number, String credentials, String probe) {}
-
-    private final int first = Ports.free(6);
-    private final Port client = new Port(first, ROOT, "/v2/keys/");
-    private final Port discovery = new Port(first + 4, BEARER, "/health");
-    private final Map<String, Port> ports = Map.of(
-            "client", client,
-            "peer", new Port(first + 1, ROOT, "/members"),
-            "metrics", new Port(first + 2, "", "/metrics"),
-            "proxy", new Port(first + 3, ROOT, "/v2/keys/"),
-            "discovery", discovery,
-            "grpc", discovery,
-            "fleet", new Port(first + 5, BEARER, "/fleet/v1/machines"));
-
-    private final List<ServerProcess> programs = new ArrayList<>();
-    private final List<Socket> sockets = new ArrayList<>();
-    private List<DeclaredRoute> http = List.of();
-    private List<DeclaredRoute> grpc = List.of();
-    private String token = "";
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        Path activate = Prerequisites.program("systemd-socket-activate", "systemd");
-        Path secret = Files.writeString(directory.resolve("secret"), SECRET);
-        String cluster = "--initial-cluster=default=" + url(1);
-        launch(
-                directory,
-                program("keyspace-server"),
-                "--data-dir=member",
-                "--listen-client-urls=" + url(0),
-                "--advertise-client-urls=" + url(0),
-                "--listen-peer-urls=" + url(1),
-                "--initial-advertise-peer-urls=" + url(1),
-                "--listen-metrics-urls=" + url(2),
-                cluster,
-                "--fleet-lock",
-                "--enable-pprof",
-                TIMEOUT);
-        launch(
-                directory,
-                program("discovery-server"),
-                "--addr=127.0.0.1:" + discovery.number(),
-                "--data-dir=tokens",
-                "--admin-secret-file=" + secret,
-                "--rate-limit=0",
-                TIMEOUT);
-        Eventually.await("the member", LIMIT, () -> new V2Client(url(0))
-                .set("/first", "1")
-                .ok());
-        administer("PUT", "/v2/auth/users/root", "{\"user\":\"root\",\"password\":\"" + SECRET + "\"}");
-        administer("PUT", "/v2/auth/enable", "");
-        administer("DELETE", "/v2/auth/roles/guest", "");
-        launch(
-                directory,
-                program("keyspace-server"),
-                "--proxy=on",
-                "--data-dir=proxy",
-                "--listen-client-urls=" + url(3),
-                cluster,
-                TIMEOUT);
-        launch(
-                directory,
-                activate.toString(),
-                "--listen=127.0.0.1:" + (first + 5),
-                "--setenv=MUSTER_JAVA_OPTS",
-                "--setenv=FLEET_ETCD_SERVERS=" + url(0),
-                "--setenv=FLEET_ETCD_USERNAME=root",
-                "--setenv=FLEET_ETCD_PASSWORD=" + SECRET,
-                "--setenv=FLEET_ETCD_REQUEST_TIMEOUT=30",
-                "--setenv=FLEET_UNITS_DIRECTORY=" + directory.resolve("units") + "/",
-                "--setenv=FLEET_API_TOKEN_FILE=" + secret,
-                "--setenv=FLEET_API_CLIENT_TIMEOUT=3",
-                program("fleetd"));
-        stillServes();
-        token = new V2Client(url(4)).get("/new").body().replaceAll(".*/", "");
-        // gRPC starts with its first client.
-        Eventually.await("the status UNIMPLEMENTED", LIMIT, () -> RawHttp.grpcEnd(
-                        open(discovery, RawHttp.grpcCall("/no.Service/Method", 0, "")))
-                .contains("grpc-status\2" + 12));
-        List<DeclaredRoute> all = programs.stream()
-                .flatMap(program -> DeclaredRoute.in(program.output()).stream())
-                .toList();
-        assertEquals(ports.keySet(), all.stream().map(DeclaredRoute::port).collect(Collectors.toSet()));
-        http = all.stream().filter(each -> !each.port().equals("grpc")).toList();
-        grpc = all.stream().filter(each -> each.port().equals("grpc")).toList();
-    }
-
-    @AfterEach
-    void stillServes() throws IOException {
-        for (Socket socket : sockets) {
-            socket.close();
-        }
-        sockets.clear();
-        ports.forEach((name, port) -> Eventually.await("the " + name + " port", LIMIT, () -> {
-            programs.forEach(ServerProcess::requireAlive);
-            return RawHttp.status(
-                            RawHttp.exchange(port.number(), RawHttp.head("GET", port.probe(), port.credentials(), 0)))
-                    == 200;
-        }));
-    }
-
-    @AfterAll
-    void stop() {
-        programs.forEach(ServerProcess::kill);
-    }
 
     @Test
     void withoutCredentialsOnlyOpenRoutesServe() {
         String body = "{\"client_params\":{\"id\":\"a\",\"group\":\"default\"}}";
         for (DeclaredRoute each : http) {
+            // Whatever audience the route declares.
+            for (String accept : List.of("", PAGE)) {
+                String read = send(port(each), "GET", each.path(UNKNOWN_TOKEN), accept, "");
+                assertFalse(read.contains(VALUE) || read.contains(token), each + ": " + read);
+            }
             List<String> responses = Stream.of("", PAGE)
                     .map(accept -> send(
                             port(each),
@@ -180,6 +58,36 @@ class AdmissionIT {
                 assertTrue(statuses.contains(401) || statuses.contains(403), each + ": " + responses);
                 assertTrue(statuses.stream().allMatch(status -> status >= 400), each + ": " + responses);
             }
+        }
+        assertTrue(send(client, "GET", "/v2/keys/x", ROOT, "").contains(VALUE));
+    }
+
+    /// The test above believes the declared audience, so a route that takes input from anyone must be listed here.
+    @Test
+    void fewRoutesTakeInputFromAnyone() {
+        assertEquals(
+                Set.of("client /log-in", "discovery /new", "grpc /etcdserverpb.Auth/Authenticate"),
+                Stream.concat(http.stream(), grpc.stream())
+                        .filter(each -> Set.of(Audience.ANYONE, Audience.ANYONE_IDENTIFIED)
+                                .contains(each.route().audience()))
+                        .filter(each -> each.route().body().format() != Body.Format.IGNORED)
+                        .map(each -> each.port() + " " + each.route().path())
+                        .collect(Collectors.toSet()));
+    }
+
+    @Test
+    void callsWithoutATokenAreRejected() throws IOException {
+        // The first two fields: the range of all tokens, a key and its value, or a name and its password.
+        String fields = "\12\20/_etcd/registry/\22\20/_etcd/registry0";
+        for (DeclaredRoute each : grpc) {
+            boolean watch = each.route().path().endsWith("/Watch");
+            String message = watch ? "\12" + (char) fields.length() + fields : fields;
+            String response = RawHttp.grpcEnd(open(
+                    discovery, RawHttp.grpcCall(each.route().path(), message.length(), message) + RawHttp.grpcLast()));
+
+            assertTrue(
+                    response.matches(watch ? "(?s).*tokens cannot be listed.*" : "(?s).*grpc-status\1[379].*"),
+                    each + ": " + response);
         }
     }
 
@@ -211,7 +119,7 @@ class AdmissionIT {
             }
         }
         for (DeclaredRoute each : grpc) {
-            callFails(each, each.route().body().maxBytes() + 1, "");
+            callFails(RESOURCE_EXHAUSTED, each, each.route().body().maxBytes() + 1, "");
         }
     }
 
@@ -243,7 +151,7 @@ class AdmissionIT {
         }
         for (DeclaredRoute each : grpc) {
             // In protobuf, each of these bytes opens a group.
-            callFails(each, 10_000, "{".repeat(10_000));
+            callFails(INVALID_ARGUMENT, each, 10_000, "{".repeat(10_000));
         }
     }
 
@@ -316,6 +224,33 @@ class AdmissionIT {
         administer("DELETE", "/v2/keys/deep?recursive=true", "");
     }
 
+    /// The status of this token has 20 MB.
+    @Test
+    void largeStatusesFitIntoTheHeap() throws IOException {
+        String path = new V2Client(url(4)).get("/new?size=100").body().replaceAll(".*/", "/");
+        String report = "<".repeat(16 << 10);
+        for (int i = 0; i < 200; i++) {
+            send(discovery, "PUT", path + "/m" + i, FORM, "value=m" + i + "=http://10.0.0." + i + ":2380");
+            assertEquals(204, RawHttp.status(send(discovery, "PUT", path + "/_report/m" + i, "", report)));
+        }
+        String status = RawHttp.head("GET", path + "/_status", "", 0);
+        List<Socket> readers = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            readers.add(open(discovery, status));
+        }
+        for (Socket reader : readers) {
+            assertTrue(reader.getInputStream().read() >= 0);
+        }
+        for (Socket reader : readers) {
+            reader.close();
+        }
+        Eventually.await("the whole status", LIMIT, () -> {
+            try (Socket reader = RawHttp.open(discovery.number(), status)) {
+                return reader.getInputStream().transferTo(OutputStream.nullOutputStream()) > 200L * 6 * report.length();
+            }
+        });
+    }
+
     @Test
     void largeHeadsFitIntoTheHeap() throws IOException {
         String unfinished = "GET / HTTP/1.1\r\n" + "a:b\r\n".repeat(100_000);
@@ -333,49 +268,13 @@ class AdmissionIT {
                 .sum();
     }
 
-    private void callFails(DeclaredRoute route, int length, String message) throws IOException {
-        String trailers =
-                RawHttp.grpcEnd(open(discovery, RawHttp.grpcCall(route.route().path(), length, message)));
-        assertFalse(trailers.contains("grpc-status\1" + 0), route + ": " + trailers);
+    private void callFails(int status, DeclaredRoute route, int length, String message) throws IOException {
+        String trailers = RawHttp.grpcEnd(
+                open(discovery, RawHttp.grpcCall(route.route().path(), length, message) + RawHttp.grpcLast()));
+        assertTrue(trailers.contains("grpc-status\1" + status), route + ": " + trailers);
     }
 
     private static void expect(int status, DeclaredRoute route, String response) {
         assertEquals(status, RawHttp.status(response), route + ": " + response);
-    }
-
-    private void administer(String method, String path, String body) {
-        String response = send(client, method, path, ROOT, body);
-        assertEquals(2, RawHttp.status(response) / 100, response);
-    }
-
-    private static String send(Port port, String method, String path, String headers, String body) {
-        return exchange(port, RawHttp.head(method, path, headers, body.length()) + body);
-    }
-
-    // On a busy host, this client may itself miss the short timeout.
-    private static String exchange(Port port, String request) {
-        return Eventually.await("a response", LIMIT, () -> RawHttp.exchange(port.number(), request), _ -> true);
-    }
-
-    private Socket open(Port port, String text) throws IOException {
-        sockets.add(RawHttp.open(port.number(), text));
-        return sockets.getLast();
-    }
-
-    private Port port(DeclaredRoute route) {
-        return Objects.requireNonNull(ports.get(route.port()));
-    }
-
-    private String url(int offset) {
-        return "http://127.0.0.1:" + (first + offset);
-    }
-
-    private static String program(String name) {
-        return Image.current().program(name).toString();
-    }
-
-    private void launch(Path directory, String... command) {
-        programs.add(ServerProcess.start(
-                "program" + programs.size(), directory, Map.of("MUSTER_JAVA_OPTS", JAVA), List.of(command)));
     }
 }

@@ -91,10 +91,15 @@ final class RawHttp {
         return frame(DATA, 0, 1, bytes);
     }
 
-    /// Waits for the end of the call, and returns its trailers; empty if it was reset or disconnected.
+    /// The end of the client's side of the call.
+    static String grpcLast() {
+        return frame(DATA, END_STREAM, 1, "");
+    }
+
+    /// Waits for the call's first message or its end, and returns all that came; empty if it was disconnected.
     static String grpcEnd(Socket socket) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
-        ByteArrayOutputStream headers = new ByteArrayOutputStream();
+        ByteArrayOutputStream received = new ByteArrayOutputStream();
         try {
             while (true) {
                 int start = in.readInt();
@@ -102,11 +107,11 @@ final class RawHttp {
                 in.readInt();
                 byte[] payload = in.readNBytes(start >>> 8);
                 int type = start & 0xFF;
-                if (type == HEADERS) {
-                    headers.writeBytes(payload);
+                if (type == HEADERS || type == DATA) {
+                    received.writeBytes(payload);
                 }
-                if (type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0)) {
-                    return headers.toString(ISO_8859_1);
+                if (type == DATA || type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0)) {
+                    return received.toString(ISO_8859_1);
                 }
             }
         } catch (EOFException | SocketException e) {
