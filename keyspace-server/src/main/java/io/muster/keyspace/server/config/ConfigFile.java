@@ -166,6 +166,7 @@ final class ConfigFile {
     private static String text(Flag flag, ConfigNode scalar) {
         String text = scalar.text();
         return switch (flag.kind()) {
+            case Kind.Switch _ when text.matches("[yYnN]") -> String.valueOf(text.equalsIgnoreCase("y"));
             case Kind.Switch _ ->
                 Booleans.parseLenient(text).map(String::valueOf).orElse(text);
             case Kind.Count _, Kind.Matching _ -> integer(scalar).orElse(text);

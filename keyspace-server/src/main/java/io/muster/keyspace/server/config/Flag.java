@@ -2,6 +2,7 @@ package io.muster.keyspace.server.config;
 
 import io.muster.flags.Booleans;
 import io.muster.flags.Durations;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -97,12 +98,28 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
         return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
+    /// The value, with Go's `0x10`, `0o20`, `0b10000` and `1_000` as decimal numbers if the flag takes one.
+    String decimal(String value) {
+        if (!(kind instanceof Kind.Count || kind instanceof Kind.Matching)
+                || !value.matches(
+                        "(?i)[0-9]{1,3}(_[0-9]{1,3}){1,9}|0x[0-9a-f_]{0,30}[0-9a-f]|0o[0-7]{1,22}|0b[01]{1,64}")) {
+            return value;
+        }
+        String digits = value.replace("_", "");
+        return switch (Character.toLowerCase(digits.charAt(1))) {
+            case 'x' -> new BigInteger(digits.substring(2), 16).toString();
+            case 'o' -> new BigInteger(digits.substring(2), 8).toString();
+            case 'b' -> new BigInteger(digits.substring(2), 2).toString();
+            default -> digits;
+        };
+    }
+
     /// The reason why the flag cannot have this value; empty when it can.
     Optional<String> fault(String value) {
         if (use == Use.REFUSED) {
             return faultUnless(value.isEmpty() || value.equals(preset), "--" + name + " is not supported: " + about);
         }
-        if (value.isEmpty() && preset.isEmpty() && (kind instanceof Kind.Urls || kind instanceof Kind.Choice)) {
+        if (value.isEmpty() && (kind instanceof Kind.Urls || (preset.isEmpty() && kind instanceof Kind.Choice))) {
             return Optional.empty();
         }
         return switch (kind) {

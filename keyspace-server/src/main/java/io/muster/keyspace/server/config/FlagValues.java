@@ -4,6 +4,7 @@ import io.muster.flags.Booleans;
 import io.muster.flags.FlagScanner;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
+import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,22 +114,27 @@ final class FlagValues {
     /// The given value, otherwise the default.
     String text(String name) {
         Flag flag = flag(name);
-        return given.getOrDefault(flag, flag.preset());
+        return flag.kind() instanceof Kind.Urls && !isGiven(name)
+                ? flag.preset()
+                : given.getOrDefault(flag, flag.preset());
     }
 
     boolean isOn(String name) {
         return Booleans.parse(text(name)).orElse(false);
     }
 
-    /// The value of a count. One that is too large is a fault, and gives the default.
     int count(String name) {
-        String text = text(name);
-        try {
-            return Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            faults.add("--" + name + "=" + text + " is too large; use at most " + Integer.MAX_VALUE);
-            return Integer.parseInt(flag(name).preset());
+        return countUpTo(name, Integer.MAX_VALUE);
+    }
+
+    /// The value of a count. A larger one is reduced with a warning, because etcd accepts 64 bits.
+    int countUpTo(String name, int max) {
+        BigInteger count = new BigInteger(text(name));
+        if (count.compareTo(BigInteger.valueOf(max)) <= 0) {
+            return count.intValue();
         }
+        warnings.add("--" + name + "=" + count + " is reduced to the maximum of " + max);
+        return max;
     }
 
     /// The value of a number of bytes, which may be larger.
@@ -300,7 +306,8 @@ final class FlagValues {
         });
     }
 
-    private Optional<String> take(Flag flag, String value) {
+    private Optional<String> take(Flag flag, String written) {
+        String value = flag.decimal(written);
         Optional<String> fault = flag.fault(value);
         if (fault.isEmpty()) {
             given.put(flag, value);

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Every setting of etcd has one outcome, as a flag, a variable and a key of the configuration file.
@@ -80,6 +81,30 @@ class EtcdVersionsTest {
     @Test
     void emptyRetentionMeansTheDefault() {
         assertEquals(List.of(), new FlagValues(List.of("--auto-compaction-retention="), Map.of()).usageFaults());
+    }
+
+    @Test
+    void emptyUrlsMeanTheDefault() {
+        FlagValues values = new FlagValues(List.of("--listen-peer-urls="), Map.of());
+        assertEquals(List.of(), values.usageFaults());
+        assertEquals("http://localhost:2380,http://localhost:7001", values.text("listen-peer-urls"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0x10,16", "0o20,16", "0b10000,16", "1_000,1000", "10737418240,2147483647"})
+    void numbersAreThoseOfGo(String text, int number) {
+        FlagValues values =
+                new FlagValues(List.of("--snapshot-count=" + text), Map.of("ETCD_QUOTA_BACKEND_BYTES", text));
+        assertEquals(number, values.count("snapshot-count"));
+        assertEquals(List.of(), values.faults());
+    }
+
+    @Test
+    void booleansAreThoseOfYaml() throws IOException {
+        Path file = Files.writeString(dir.resolve("etcd.yml"), "enable-v2: n\ndebug: Y");
+        FlagValues values = new FlagValues(List.of("--config-file=" + file), Map.of());
+        assertFalse(values.isOn("enable-v2"));
+        assertTrue(values.isOn("debug"));
     }
 
     private static String example(Kind kind) {

@@ -106,6 +106,15 @@ class ServerConfigTest {
     }
 
     @Test
+    void aSnapshotCountThatTheEngineCannotAllocateIsReduced() throws StartFailure {
+        ServerConfig config = parse("--snapshot-count=2147483647");
+        assertEquals(1_000_000, config.raft().snapshotCount());
+        assertEquals(
+                List.of("--snapshot-count=2147483647 is reduced to the maximum of 1000000"),
+                config.logging().warnings());
+    }
+
+    @Test
     void dialectAndHistoryAreThoseOf23UnlessToldOtherwise() throws StartFailure {
         assertEquals(Dialect.V2_3, parse().dialect());
         assertEquals(
