@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
@@ -215,7 +214,7 @@ class ImportExportTest {
             store.apply(new Entry(Instant.EPOCH, List.of(new Command.Set(Key.of(key), false, "1", null, false))));
         }
         Path data = directory.resolve("data");
-        NewCluster.alone(new MemberInfo(1, "m1", List.of("http://127.0.0.1:2380"), List.of()))
+        NewCluster.of("m1", "m1=http://127.0.0.1:2380", "token", List.of("http://127.0.0.1:2380"))
                 .begin(data, null, store.image());
         assertEquals(
                 "+ /_h/b\n+ /a\nimported 2 keys, 0 already have their value\n",

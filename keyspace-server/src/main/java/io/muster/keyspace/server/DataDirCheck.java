@@ -36,7 +36,7 @@ record DataDirCheck(String action, List<String> warnings) {
         Optional<String> takeover = Takeover.preview(
                 config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, warnings::add));
         if (takeover.isEmpty() && V04Takeover.isDue(dataDir)) {
-            takeover = Optional.of(V04Takeover.preview(dataDir, config.name()));
+            takeover = Optional.of(V04Takeover.preview(config.data(), config.name()));
         }
         Optional<MemberIdentity> member = takeover.isPresent() ? Optional.empty() : DataDir.inspect(dataDir);
         boolean proxy = ClusterFile.isProxy(dataDir);
@@ -46,6 +46,11 @@ record DataDirCheck(String action, List<String> warnings) {
         if (member.isPresent()) {
             ResumedMember.check(config, member.get());
             ResumedMember.warning(config, member.get()).ifPresent(warnings::add);
+        }
+        Path walDir = config.data().walDir();
+        if (takeover.isEmpty() && member.isEmpty() && !proxy && walDir != null && DataDir.holdsLog(walDir)) {
+            warnings.add("--wal-dir " + walDir + " holds a log, but " + dataDir + " has no member; the start fails if"
+                    + " that log belongs to another member or cluster. Check both directories");
         }
         String action = takeover.or(() -> member.map(identity -> "resume member "
                         + Long.toHexString(identity.memberId()) + " of cluster "

@@ -10,6 +10,8 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.etcd.Takeover;
 import io.muster.keyspace.server.log.Directories;
+import io.muster.keyspace.server.offline.Backup;
+import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.StartFailure;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -68,6 +70,36 @@ class DataDirCheckTest {
         assertRefused("v3 authentication protected this etcd");
         assertFalse(takeOver(V2).contains("keep etcd's files"));
         assertEquals(304, EtcdOrigin.of(config().data()).orElseThrow().version());
+    }
+
+    @Test
+    void backupsKeepTheOrigin() throws Exception {
+        // of etcd's directory, then of that backup
+        for (String name : List.of("first", "second")) {
+            Backup backup = Backup.of(data, null, root);
+            data = root.resolve(name);
+            NewCluster.alone(backup).begin(data, null, backup.image());
+            assertRefused("v3 authentication protected this etcd");
+            assertFalse(takeOver(V2).contains("keep etcd's files"));
+            assertEquals(304, EtcdOrigin.of(config().data()).orElseThrow().version());
+        }
+    }
+
+    @Test
+    void aWrongDataDirectoryDoesNotReplaceTheLogOfATakeover() throws Exception {
+        Path wal = Files.move(data.resolve("member/wal"), root.resolve("wal"));
+        String flag = "--wal-dir=" + wal;
+        takeOver(V2, flag);
+        List<Path> before = files();
+        data = root.resolve("unmounted");
+        assertRefused("holds the log of an earlier takeover", V2, flag);
+        assertEquals(before, files());
+
+        DataDirCheck check = DataDirCheck.of(config("--wal-dir=" + wal.resolve("muster")));
+        assertTrue(check.warnings().toString().contains("holds a log, but"), check::toString);
+
+        Files.move(wal.resolve("muster"), root.resolve("away"));
+        assertTrue(takeOver(V2, flag).contains("v3 keys"));
     }
 
     @Test

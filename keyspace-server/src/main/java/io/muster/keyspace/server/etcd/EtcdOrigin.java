@@ -2,6 +2,7 @@ package io.muster.keyspace.server.etcd;
 
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.DataSettings;
+import io.muster.keyspace.server.log.MemberDir;
 import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.Reason;
@@ -13,8 +14,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/// The etcd that wrote a data directory. It is saved at the takeover, so it outlives etcd's own files.
+/// The etcd that wrote a data directory. It is saved at the takeover and in backups, so it outlives etcd's own files.
 ///
 /// @param version the version of its cluster, as 304 for etcd 3.4 and 4 for etcd 0.4
 /// @param v3 what its v3 store held, as in [V3Summary#text]; empty when it held nothing
@@ -42,9 +44,9 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
     public static Optional<EtcdOrigin> of(DataSettings data) {
         Path dataDir = data.dataDir();
         try {
-            Optional<String> saved = TakenOverDir.source(dataDir);
+            Optional<EtcdOrigin> saved = saved(dataDir);
             if (saved.isPresent()) {
-                return Optional.of(parse(dataDir, saved.get()));
+                return saved;
             }
             if (TakenOverDir.origin(dataDir).isPresent()) {
                 return ofEarlierTakeover(data);
@@ -59,6 +61,16 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
         } catch (IOException e) {
             throw new UnusableDataDir("cannot read data directory " + dataDir + ": " + Reason.of(e), e);
         }
+    }
+
+    static Optional<EtcdOrigin> saved(Path dataDir) throws IOException {
+        Optional<String> text = TakenOverDir.source(dataDir);
+        return text.isPresent() ? Optional.of(parse(dataDir, text.get())) : Optional.empty();
+    }
+
+    /// Saves this as the origin of a Muster member.
+    public void save(Path dataDir) throws IOException {
+        TakenOverDir.saveSource(dataDir, toText());
     }
 
     static EtcdOrigin of(EtcdDirectory directory, EtcdState state) throws IOException {
@@ -79,9 +91,10 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
 
     /// The warning about v3 data that only etcd's files hold; empty when there is none, or the files are gone.
     public Optional<String> v3Warning(Path dataDir) {
-        boolean isGone = DataDir.isOurs(dataDir)
-                && Files.notExists(dataDir.resolve("member/snap/db"))
-                && Files.notExists(dataDir.resolve("member/wal"));
+        boolean isBackup = MemberDir.of(dataDir).equals(MemberDir.in(dataDir));
+        boolean hasFiles =
+                Stream.of("member/snap/db", "member/wal").map(dataDir::resolve).anyMatch(Files::exists);
+        boolean isGone = DataDir.isOurs(dataDir) && (isBackup || !hasFiles);
         return v3.isEmpty() || isGone
                 ? Optional.empty()
                 : Optional.of(dataDir + " holds " + v3 + "; Muster does not migrate or serve v3 data, so keep etcd's"
@@ -144,7 +157,7 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
         Matcher values = TEXT.matcher(text);
         if (!values.matches()) {
             throw new Damage(
-                    dataDir.resolve("muster/member/source"),
+                    MemberDir.of(dataDir).resolve("source"),
                     "it is not in format 1; restore it, or delete it to read etcd's files again");
         }
         return new EtcdOrigin(Integer.parseInt(values.group(1)), Exposure.valueOf(values.group(2)), values.group(3));

@@ -82,6 +82,8 @@ public final class Takeover {
                 return Optional.empty();
             }
             if (found.isEmpty()) {
+                // a backup has the origin of the directory that it was made from
+                EtcdOrigin.saved(dataDir).ifPresent(guard);
                 return Optional.empty();
             }
             LOG.info("data directory {} was written by another etcd; reading it", dataDir);
@@ -105,7 +107,7 @@ public final class Takeover {
                 EtcdOrigin.of(data).ifPresent(guard);
                 return Optional.empty();
             }
-            TakenOverDir.checkIsFree(dataDir);
+            TakenOverDir.checkIsFree(dataDir, data.walDir());
             Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), true));
             MemberIdentity identity = takeover.identity(name, forceNewCluster);
             guard.accept(takeover.origin);
@@ -120,7 +122,7 @@ public final class Takeover {
     // A full disk must not keep the member from starting.
     private static void saveLate(Path dataDir, EtcdOrigin origin) {
         try {
-            TakenOverDir.saveSource(dataDir, origin.toText());
+            origin.save(dataDir);
         } catch (IOException e) {
             LOG.warn("cannot save which etcd wrote {}: {}", dataDir, Reason.of(e));
         }

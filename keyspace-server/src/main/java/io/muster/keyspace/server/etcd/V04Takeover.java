@@ -88,8 +88,10 @@ public final class V04Takeover {
     /// What [#perform] would do, without writing anything.
     ///
     /// @throws UnusableDataDir when it would fail
-    public static String preview(Path dataDir, String name) {
+    public static String preview(DataSettings data, String name) {
+        Path dataDir = data.dataDir();
         try {
+            TakenOverDir.checkIsFree(dataDir, data.walDir());
             V04Directory directory = V04Directory.find(dataDir).orElseThrow();
             directory.checkIsWhole();
             V04State state = V04State.read(directory, Instant.now());

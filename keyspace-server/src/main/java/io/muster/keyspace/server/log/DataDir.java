@@ -64,6 +64,15 @@ public final class DataDir implements MemberFiles {
         return MemberDir.identity(TakenOverDir.home(dataDir)).isPresent();
     }
 
+    /// Whether a `--wal-dir` holds the log of a Muster member.
+    public static boolean holdsLog(Path walDir) {
+        try {
+            return LogLocation.newestSegment(walDir).isPresent();
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot read " + Reason.of(walDir, e), e);
+        }
+    }
+
     /// The identity of the member in the directory; empty when there is none yet. Changes nothing.
     ///
     /// @throws UnusableDataDir when the directory holds something else, or cannot be read

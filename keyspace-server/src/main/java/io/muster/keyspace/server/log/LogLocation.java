@@ -108,7 +108,7 @@ final class LogLocation {
         return isCopy ? Optional.empty() : Optional.of(Path.of(lines.getFirst()));
     }
 
-    private static Optional<Path> newestSegment(Path directory) throws IOException {
+    static Optional<Path> newestSegment(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return Optional.empty();
         }

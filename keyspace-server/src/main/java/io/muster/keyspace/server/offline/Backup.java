@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param member the member of the directory, with the addresses at its first start
 /// @param v3Warning names the v3 keys and users of an etcd, which are not in the image
-/// @param closedBecause why a start on the directory needs `--enable-v2=true`
-public record Backup(MemberInfo member, StoreImage image, Optional<String> v3Warning, Optional<String> closedBecause) {
+/// @param origin the etcd that the data comes from
+public record Backup(MemberInfo member, StoreImage image, Optional<String> v3Warning, Optional<EtcdOrigin> origin) {
     private static final int TRIES = 5;
 
     // a file that every directory of that system has
@@ -76,12 +76,13 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         return image.root().without(MACHINES).without(MachineConfig.KEY);
     }
 
+    /// Why a start on the directory or on a copy needs `--enable-v2=true`.
+    public Optional<String> closedBecause() {
+        return origin.flatMap(EtcdOrigin::closedBecause);
+    }
+
     private static Backup of(Path dataDir, MemberInfo member, StoreImage image, Optional<EtcdOrigin> origin) {
-        return new Backup(
-                member,
-                image,
-                origin.flatMap(etcd -> etcd.v3Warning(dataDir)),
-                origin.flatMap(EtcdOrigin::closedBecause));
+        return new Backup(member, image, origin.flatMap(etcd -> etcd.v3Warning(dataDir)), origin);
     }
 
     private static Optional<EtcdContent> readOriginal(Path dataDir, @Nullable Path walDir) throws IOException {

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.offline;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.DirectoryChecksums;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class NewCluster {
     private final MemberInfo self;
     private final MemberIdentity identity;
+    private final Optional<EtcdOrigin> origin;
 
-    private NewCluster(MemberInfo self, MemberIdentity identity) {
+    private NewCluster(MemberInfo self, MemberIdentity identity, Optional<EtcdOrigin> origin) {
+        this.origin = origin;
         this.self = self;
         this.identity = identity;
     }
@@ -45,15 +49,18 @@ public final class NewCluster {
                     + String.join(",", self.peerUrls()) + " but --initial-advertise-peer-urls says "
                     + String.join(",", peerUrls));
         }
-        return new NewCluster(self, new MemberIdentity(cluster.clusterId(), self.id(), cluster.members()));
+        return new NewCluster(
+                self, new MemberIdentity(cluster.clusterId(), self.id(), cluster.members()), Optional.empty());
     }
 
-    /// The only member of a new cluster, with the addresses of a former member and unused ids.
-    public static NewCluster alone(MemberInfo former) {
+    /// The only member of a new cluster, with the addresses of a former member and unused ids. It keeps the origin,
+    /// on which the rules for TLS and v3 authentication depend.
+    public static NewCluster alone(Backup backup) {
+        MemberInfo former = backup.member();
         String token = "backup-" + UUID.randomUUID();
         MemberInfo self = InitialCluster.member(former.name(), former.peerUrls(), token);
         InitialCluster cluster = new InitialCluster(List.of(self));
-        return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self));
+        return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self), backup.origin());
     }
 
     public MemberInfo self() {
@@ -80,6 +87,9 @@ public final class NewCluster {
         try (Scratch scratch = Scratch.in(dataDir)) {
             Path made = MemberDir.in(scratch.directory());
             StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image));
+            if (origin.isPresent()) {
+                origin.get().save(scratch.directory());
+            }
             DirectoryChecksums.write(made, walDir != null ? walDir : made.resolve("wal"));
             Directories.delete(member);
             Files.move(made, member);
