@@ -81,6 +81,14 @@ enum Installer {
                 "auto-compaction-retention", "8",
                 "snapshot-count", "10000",
                 "peer-client-cert-auth", "True"));
+        settings.putAll(Map.of(
+                "quota-backend-bytes", "2147483648",
+                "max-request-bytes", "1572864",
+                "log-level", "info",
+                "max-snapshots", "5",
+                "max-wals", "5",
+                "enable-v2", "true",
+                "experimental-initial-corrupt-check", "True"));
         return new Launch(List.of(), variables(settings));
     }
 

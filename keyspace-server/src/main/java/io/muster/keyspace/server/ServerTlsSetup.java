@@ -47,7 +47,7 @@ record ServerTlsSetup(
             TlsPolicy policy = TlsPolicy.of(config);
             ServerTlsSetup setup = of(config, policy);
             policy.warnings().forEach(log()::warn);
-            peerUsageWarning(policy).ifPresent(log()::warn);
+            peerCertificateWarning(policy).ifPresent(log()::warn);
             policy.addressCheckNotice().ifPresent(log()::info);
             return setup;
         } catch (UnusableTls e) {
@@ -96,17 +96,19 @@ record ServerTlsSetup(
     }
 
     /// A warning when members with the same settings would reject this member's certificate.
-    static Optional<String> peerUsageWarning(TlsPolicy policy) throws UnusableTls {
+    static Optional<String> peerCertificateWarning(TlsPolicy policy) throws UnusableTls {
         TlsSettings peers = policy.config().tls().peers();
-        TlsFiles files = peers.outgoing();
-        if (files == null
-                || !policy.peers().required()
-                || !TlsPolicy.isSecure(policy.peerUrls())
-                || !files.lacksClientAuth()) {
+        if (peers.selfSigned() || !TlsPolicy.isSecure(policy.peerUrls())) {
             return Optional.empty();
         }
-        return Optional.of(files.certificate() + " lacks the extended key usage clientAuth, so other members will"
-                + " reject it; reissue it, or set --peer-client-cert-file");
+        Optional<String> rejection = policy.peers().required() ? peers.rejectionAsClient() : Optional.empty();
+        for (ServerUrl url : policy.config().addresses().advertisePeers()) {
+            if (rejection.isEmpty() && url.text().startsWith("https:")) {
+                rejection = peers.rejectionAsServer(url.host());
+            }
+        }
+        return rejection.map(reason -> "members with the same settings will reject " + reason
+                + "; reissue the certificate, or correct the peer TLS settings");
     }
 
     private static ClientTls dialing(TlsSettings settings, @Nullable String serverName) throws UnusableTls {

@@ -12,7 +12,6 @@ import io.muster.keyspace.server.tls.UnusableTls;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +47,9 @@ record TlsCheck(Set<String> faults, Set<String> warnings) {
         if (config.source() instanceof ClusterSource.Token token) {
             files(token.etcd().tls());
         }
-        attempt(() -> ServerTlsSetup.peerUsageWarning(policy));
+        if (faults.isEmpty()) {
+            attempt(() -> ServerTlsSetup.peerCertificateWarning(policy).ifPresent(warnings::add));
+        }
     }
 
     private void listener(TlsSettings settings, List<ServerUrl> urls, Path fixtures) {
@@ -56,36 +57,30 @@ record TlsCheck(Set<String> faults, Set<String> warnings) {
             files(settings.files());
             crl(settings.rules().crl());
             if (settings.selfSigned()) {
-                attempt(() -> {
-                    SelfSigned.existing(fixtures).ifPresent(this::files);
-                    return Optional.empty();
-                });
+                attempt(() -> SelfSigned.existing(fixtures).ifPresent(this::files));
             }
         }
     }
 
     private void files(@Nullable TlsFiles files) {
         if (files != null) {
-            attempt(files::check);
+            attempt(() -> warnings.addAll(files.check()));
         }
     }
 
     private void crl(@Nullable RevocationList crl) {
         if (crl != null) {
-            attempt(() -> {
-                crl.load();
-                return Optional.empty();
-            });
+            attempt(crl::load);
         }
     }
 
     private interface Step {
-        Optional<String> warning() throws UnusableTls;
+        void run() throws UnusableTls;
     }
 
     private void attempt(Step step) {
         try {
-            step.warning().ifPresent(warnings::add);
+            step.run();
         } catch (UnusableTls e) {
             faults.add(ServerTlsSetup.refusal(e));
         }

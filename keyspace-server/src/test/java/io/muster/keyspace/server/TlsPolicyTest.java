@@ -1,11 +1,13 @@
 package io.muster.keyspace.server;
 
 import static io.muster.keyspace.fixture.TestExtensions.extendedKeyUsage;
+import static io.muster.keyspace.fixture.TestExtensions.names;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.TestAuthority;
+import io.muster.keyspace.fixture.TestAuthority.Identity;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.etcd.Takeover;
 import io.muster.keyspace.server.process.StartFailure;
@@ -100,10 +102,9 @@ class TlsPolicyTest {
 
     @Test
     void checkReportsEveryFaultAndWarning() throws IOException, StartFailure {
-        TestAuthority ca = new TestAuthority("ca");
+        TestAuthority ca = new TestAuthority("ca", Instant.now().minusSeconds(60));
         ca.write(root.resolve("ca.crt"));
-        ca.issue("m", "EC", Instant.now().minusSeconds(60), extendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
-                .write(root.resolve("m.crt"), root.resolve("m.key"), true);
+        ca.issue("m", "EC", Instant.now().minusSeconds(60)).write(root.resolve("m.crt"), root.resolve("m.key"), true);
 
         TlsCheck check = TlsCheck.of(
                 config("--client-crl-file=" + root.resolve("none"), "--peer-crl-file=" + root.resolve("ca.crt")));
@@ -113,8 +114,29 @@ class TlsPolicyTest {
         assertEquals(List.of(2, 2), List.of(faults.size(), warnings.size()), check.toString());
         assertTrue(faults.getFirst().endsWith("there is no file " + root.resolve("none")));
         assertTrue(faults.getLast().contains("ca.crt is not a certificate revocation list"));
-        assertTrue(warnings.getFirst().contains("m.crt has expired"));
-        assertTrue(warnings.getLast().contains("m.crt lacks the extended key usage clientAuth"));
+        assertTrue(warnings.getFirst().contains("ca.crt has expired"));
+        assertTrue(warnings.getLast().contains("m.crt has expired"));
+    }
+
+    @Test
+    void checkWarnsWhenMembersWouldRejectThePeerCertificate() throws StartFailure {
+        TestAuthority ca = new TestAuthority("ca");
+        ca.write(root.resolve("ca.crt"));
+        Map<String, Identity> certificates = Map.of(
+                "", ca.issue("m", "EC"),
+                "unknown authority", new TestAuthority("other").issue("m", "EC"),
+                "usage clientAuth", ca.issue("m", "EC", extendedKeyUsage(KeyPurposeId.id_kp_serverAuth)),
+                "usage serverAuth", ca.issue("m", "EC", extendedKeyUsage(KeyPurposeId.id_kp_clientAuth)),
+                "10.0.0.1, not 127.0.0.1", ca.issue("m", "EC", names("10.0.0.1")),
+                "allowed CNs", ca.issue("other", "EC"));
+        ServerConfig config = config("--client-cert-auth", "--peer-cert-allowed-cn=m");
+
+        certificates.forEach((reason, certificate) -> {
+            certificate.write(root.resolve("m.crt"), root.resolve("m.key"), true);
+            Set<String> warnings = TlsCheck.of(config).warnings();
+            assertEquals(reason.isEmpty() ? 0 : 1, warnings.size(), reason + warnings);
+            assertTrue(warnings.toString().contains(reason), reason + warnings);
+        });
     }
 
     @Test

@@ -23,7 +23,7 @@ final class CaTrustManager extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        cas.verify(List.of(chain), TrustedCas.CLIENT_AUTH);
+        cas.verifyClient(List.of(chain));
         check.check(List.of(chain));
     }
 
@@ -62,17 +62,7 @@ final class CaTrustManager extends X509ExtendedTrustManager {
         if (host == null) {
             throw new CertificateException("x509: the server's hostname is unknown");
         }
-        cas.verify(List.of(chain), TrustedCas.SERVER_AUTH);
-        SubjectNames names = SubjectNames.of(chain[0]);
-        if (names.hosts().isEmpty()) {
-            // etcd built with Go before 1.15 takes the CN as the hostname of such a certificate.
-            List<String> commonName = SubjectNames.commonName(chain[0].getSubjectX500Principal()).stream()
-                    .toList();
-            names = new SubjectNames(commonName, names.addresses());
-        }
-        if (!names.match(host)) {
-            throw new CertificateException("x509: certificate is valid for " + names + ", not " + host);
-        }
+        cas.verifyServer(List.of(chain), host);
         check.check(List.of(chain));
     }
 }

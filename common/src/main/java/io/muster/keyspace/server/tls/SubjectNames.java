@@ -17,7 +17,9 @@ import javax.security.auth.x500.X500Principal;
 /// The subject alternative names (SANs) of a certificate, matched by Go's rules. The JDK's matcher rejects names
 /// with an underscore, which are common for containers.
 record SubjectNames(List<String> hosts, List<InetAddress> addresses) {
+    static final int EMAIL = 1;
     static final int HOST = 2;
+    static final int URI = 6;
     static final int ADDRESS = 7;
     private static final String EXTENSION = "2.5.29.17";
 

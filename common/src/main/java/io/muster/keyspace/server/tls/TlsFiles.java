@@ -8,7 +8,9 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -60,23 +62,39 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         return context(new TrustManager[] {new CaTrustManager(trustedCas(), check)});
     }
 
-    /// Reads the files as [#context()] does, and returns the expired or not yet valid certificate as a warning.
-    public Optional<String> check() throws UnusableTls {
+    /// Reads the files as [#context()] does, and returns a warning for each expired or not yet valid certificate.
+    public List<String> check() throws UnusableTls {
+        List<String> warnings = new ArrayList<>();
         for (Path file : authorities) {
-            Pem.certificates(file);
+            for (X509Certificate ca : Pem.certificates(file)) {
+                KeyPairCheck.validityWarning(ca, file).ifPresent(warnings::add);
+            }
         }
-        return certificate == null || key == null
-                ? Optional.empty()
-                : KeyPairCheck.validityWarning(identity(certificate, key).leaf(), certificate);
+        if (certificate != null && key != null) {
+            KeyPairCheck.validityWarning(identity(certificate, key).leaf(), certificate)
+                    .ifPresent(warnings::add);
+        }
+        return warnings;
     }
 
-    /// Whether there is a certificate whose extended key usage excludes TLS clients.
-    public boolean lacksClientAuth() throws UnusableTls {
+    /// Why a side with the same CAs and this check would reject the certificate; empty if it would not.
+    ///
+    /// @param host the host at which it is a server's certificate; null for a client's
+    Optional<String> rejection(@Nullable String host, ChainCheck check) throws UnusableTls {
+        if (certificate == null) {
+            return Optional.empty();
+        }
+        List<X509Certificate> chain = Pem.certificates(certificate);
         try {
-            return certificate != null
-                    && !TrustedCas.allows(Pem.certificates(certificate).getFirst(), TrustedCas.CLIENT_AUTH);
-        } catch (GeneralSecurityException e) {
-            throw new UnusableTls("the certificates in " + certificate + " cannot be read: " + Reason.of(e), e);
+            if (host == null) {
+                trustedCas().verifyClient(chain);
+            } else {
+                trustedCas().verifyServer(chain, host);
+            }
+            check.check(chain);
+            return Optional.empty();
+        } catch (CertificateException e) {
+            return Optional.of(certificate + ": " + e.getMessage());
         }
     }
 

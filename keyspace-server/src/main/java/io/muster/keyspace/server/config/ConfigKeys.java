@@ -20,6 +20,7 @@ record ConfigKeys(FlagTable table) {
             "discovery-config.client.auth", "discovery-");
 
     private static final Map<String, String> OTHER_NAMES = Map.of(
+            "client-transport-security.allowed-cn", "client-cert-allowed-cn",
             "client-transport-security.allowed-hostname", "client-cert-allowed-hostname",
             "client-transport-security.crl-file", "client-crl-file",
             "peer-transport-security.allowed-cn", "peer-cert-allowed-cn",
@@ -43,6 +44,7 @@ record ConfigKeys(FlagTable table) {
             "initial-cluster",
             "discovery-endpoints",
             "cipher-suites",
+            "client-cert-allowed-cn",
             "client-cert-allowed-hostname",
             "peer-cert-allowed-cn",
             "peer-cert-allowed-hostname",

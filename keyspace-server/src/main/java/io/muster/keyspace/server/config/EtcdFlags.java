@@ -38,6 +38,7 @@ public final class EtcdFlags {
     static final Set<String> MUSTER_ONLY = Set.of(
             "check-config",
             "client-timeout",
+            "client-cert-allowed-cn",
             "compat",
             "fleet-lock",
             "max-body-bytes",

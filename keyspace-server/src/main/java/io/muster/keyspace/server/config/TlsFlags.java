@@ -26,6 +26,7 @@ record TlsFlags(FlagValues values, List<String> faults) {
     /// The TLS flags that etcd 3.3 to 3.6 added.
     static final List<Flag> LATER = List.of(
             text("client-crl-file", "revocation list (CRL) for client certificates"),
+            text("client-cert-allowed-cn", "comma-separated common names; a client certificate must have one"),
             text("client-cert-allowed-hostname", "comma-separated SANs; a client certificate must match one"),
             text("client-cert-file", "certificate that a proxy presents to members (default: --cert-file)"),
             text("client-key-file", "private key for --client-cert-file"),
@@ -62,7 +63,9 @@ record TlsFlags(FlagValues values, List<String> faults) {
         TlsProtocols protocols = new TlsProtocolFlags(values, faults).read();
         TlsSettings ofClients = read("client", "", clients, protocols);
         TlsSettings ofPeers = read("peer", "peer-", peers, protocols);
-        int years = values.count(VALIDITY);
+        int given = values.count(VALIDITY);
+        // In etcd's configuration file, 0 selects the default.
+        int years = given == 0 && values.isGiven("config-file") ? 1 : given;
         if ((ofClients.selfSigned() || ofPeers.selfSigned()) && (years < 1 || years > MAX_YEARS)) {
             faults.add("--" + VALIDITY + "=" + years + " is invalid; use 1 to " + MAX_YEARS + " years");
         }
@@ -146,14 +149,15 @@ record TlsFlags(FlagValues values, List<String> faults) {
         List<String> commonNames = names(kind + "-cert-allowed-cn");
         List<String> hostnames = names(kind + "-cert-allowed-hostname");
         if (!commonNames.isEmpty() && !hostnames.isEmpty()) {
-            faults.add("--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive; set only one");
+            faults.add("--" + kind + "-cert-allowed-cn and --" + kind
+                    + "-cert-allowed-hostname are mutually exclusive; set only one");
         }
         return new TlsRules(protocols, crl == null ? null : new RevocationList(crl), commonNames, hostnames);
     }
 
     // etcd 3.5 takes a list. Earlier versions take one name, which may contain commas.
     private List<String> names(String flag) {
-        String text = isSet(flag) ? values.text(flag) : "";
+        String text = values.text(flag);
         return Stream.concat(Stream.of(text.split(",", -1)), Stream.of(text))
                 .filter(name -> !name.isEmpty())
                 .distinct()
@@ -177,9 +181,8 @@ record TlsFlags(FlagValues values, List<String> faults) {
         return isPair;
     }
 
-    // Clients have no flag for allowed CNs.
     private boolean isSet(String flag) {
-        return values.table().named(flag).isPresent() && !values.text(flag).isEmpty();
+        return !values.text(flag).isEmpty();
     }
 
     private static String pair(String prefix) {

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.tls;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The TLS settings of the ports of one kind.
@@ -19,5 +20,15 @@ public record TlsSettings(
     /// Settings with one certificate for both directions and no further restrictions.
     public TlsSettings(@Nullable TlsFiles files, boolean clientsShowCertificates, boolean selfSigned) {
         this(files, files, clientsShowCertificates, selfSigned, TlsRules.NONE);
+    }
+
+    /// Why a listener with these settings would reject the certificate for outgoing connections.
+    public Optional<String> rejectionAsClient() throws UnusableTls {
+        return outgoing == null ? Optional.empty() : outgoing.rejection(null, rules::check);
+    }
+
+    /// Why a client with these settings would reject the listener's certificate at this host.
+    public Optional<String> rejectionAsServer(String host) throws UnusableTls {
+        return files == null ? Optional.empty() : files.rejection(host, rules::check);
     }
 }

@@ -66,6 +66,18 @@ class ConfigFileTest {
     }
 
     @Test
+    void clientsHaveAllowedCnsAndValidityZeroIsTheDefault() throws Exception {
+        TlsConfig tls = parse("""
+                self-signed-cert-validity: 0
+                client-transport-security: {allowed-cn: [app]}
+                peer-transport-security: {auto-tls: true}
+                """).tls();
+
+        assertEquals(List.of("app"), tls.clients().rules().allowedCns());
+        assertEquals(1, tls.selfSignedYears());
+    }
+
+    @Test
     void sectionsListsAndNanosecondsBecomeFlags() throws IOException {
         FlagValues values = new FlagValues(List.of("--config-file", write("""
                 client-transport-security: &tls
@@ -120,7 +132,7 @@ class ConfigFileTest {
             value = {
                 "client-transport-security: {client-cert-aut: true} | unknown key client-transport-security.client-cert-aut",
                 "client-transport-securty: {cert-file: c}           | unknown key client-transport-securty",
-                "client-transport-security: {allowed-cn: [a]}       | unknown key client-transport-security.allowed-cn",
+                "client-transport-security: {allowed-cn: [a], allowed-hostname: [b]} | --client-cert-allowed-cn and",
                 "enable_v2: false                                   | unknown key enable_v2",
                 "data_dir: /var/lib/etcd                            | unknown key data_dir",
                 "peer-transport-security: true                      | below peer-transport-security",

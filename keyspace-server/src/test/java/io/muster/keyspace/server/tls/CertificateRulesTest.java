@@ -2,6 +2,7 @@ package io.muster.keyspace.server.tls;
 
 import static io.muster.keyspace.fixture.TestExtensions.emailOnly;
 import static io.muster.keyspace.fixture.TestExtensions.names;
+import static io.muster.keyspace.fixture.TestExtensions.permitting;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -27,12 +28,23 @@ class CertificateRulesTest {
         ClientCertificates clients = new ClientCertificates();
         TrustedCas cas = new TrustedCas(Set.copyOf(clients.trusted()));
 
-        clients.accepted()
-                .forEach((name, client) ->
-                        assertDoesNotThrow(() -> cas.verify(client.chain(), TrustedCas.CLIENT_AUTH), name));
+        clients.accepted().forEach((name, client) -> assertDoesNotThrow(() -> cas.verifyClient(client.chain()), name));
         clients.rejected()
-                .forEach((name, client) -> assertThrows(
-                        CertificateException.class, () -> cas.verify(client.chain(), TrustedCas.CLIENT_AUTH), name));
+                .forEach((name, client) ->
+                        assertThrows(CertificateException.class, () -> cas.verifyClient(client.chain()), name));
+    }
+
+    @Test
+    void nameConstraintsApplyToACnThatServesAsTheHostname() throws CertificateException {
+        TestAuthority constrained = new TestAuthority("constrained", permitting("inside.test"));
+        TrustedCas cas = new TrustedCas(Set.of(constrained.certificate()));
+        List<X509Certificate> outside =
+                constrained.issue("outside.test", "EC", names("10.0.0.1")).chain();
+
+        cas.verifyServer(
+                constrained.issue("inside.test", "EC", names("10.0.0.1")).chain(), "inside.test");
+        cas.verifyServer(outside, "10.0.0.1");
+        assertThrows(CertificateException.class, () -> cas.verifyServer(outside, "outside.test"));
     }
 
     @Test
