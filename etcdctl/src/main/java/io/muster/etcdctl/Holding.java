@@ -62,6 +62,11 @@ final class Holding {
         return !forwarded.isEmpty();
     }
 
+    /// Whether the program was asked to stop, so that it may have exited with 0 before finishing its work.
+    boolean wasStopped() {
+        return forwarded.contains(SignalRelay.TERM) || forwarded.contains(SignalRelay.INT);
+    }
+
     /// Waits for a signal.
     static ExitCode hold(String what, Presence presence) throws CommandFailure {
         Semaphore removed = new Semaphore(0);

@@ -93,6 +93,10 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
                 ? UserProgram.start(pop.program(), Map.of(KEY, item.key().path()), value)
                 : UserProgram.start(pop.program(), Map.of(KEY, item.key().path(), VALUE, value));
         ExitCode code = holding.supervise("the value", taken, program);
+        if (code.equals(ExitCode.OK) && holding.wasStopped()) {
+            terminal.printError(item.key() + " stays in the queue, because the command was stopped by a signal");
+            return ExitCode.BAD_ARGUMENTS;
+        }
         if (!code.equals(ExitCode.OK) && !holding.wasSignalled()) {
             postpone(item);
         }

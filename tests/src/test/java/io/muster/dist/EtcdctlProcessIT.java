@@ -100,6 +100,16 @@ class EtcdctlProcessIT {
     }
 
     @Test
+    void itemOfAStoppedCommandStaysInTheQueue() throws IOException {
+        Files.writeString(directory.resolve("worker"), "trap 'exit 0' TERM; kill $PPID; while :; do sleep 0.1; done");
+
+        Command stopped = shell("$CTL queue push stopped work >/dev/null && $CTL queue pop stopped sh worker");
+        assertEquals(1, stopped.exitCode(), stopped.errors());
+        assertTrue(stopped.errors().contains("stays in the queue"), stopped.errors());
+        assertEquals("work\n", shell("$CTL queue pop -n stopped").output());
+    }
+
+    @Test
     void hiddenKeysAreExportedOnRequest() throws IOException {
         assertTrue(cluster.client(0).set("/app/_hidden/a", "1").ok());
 
