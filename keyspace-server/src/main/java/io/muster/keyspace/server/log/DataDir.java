@@ -67,7 +67,7 @@ public final class DataDir implements MemberFiles {
     /// Whether a `--wal-dir` holds the log of a Muster member.
     public static boolean holdsLog(Path walDir) {
         try {
-            return LogLocation.newestSegment(walDir).isPresent();
+            return LogLocation.newestSegment(walDir, new FileDisk()).isPresent();
         } catch (IOException e) {
             throw new UnusableDataDir("cannot read " + Reason.of(walDir, e), e);
         }
@@ -107,7 +107,7 @@ public final class DataDir implements MemberFiles {
                     Directories.checkWritable(directory);
                 }
             }
-            checkMember(home, log);
+            checkMember(home, log, new FileDisk());
             DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
             if (isOurs(dataDir)) {
                 Path wal = log != null ? log : MemberDir.find(home, "wal");
@@ -118,13 +118,13 @@ public final class DataDir implements MemberFiles {
         }
     }
 
-    private static void checkMember(Path home, @Nullable Path walDir) throws IOException {
+    private static void checkMember(Path home, @Nullable Path walDir, Disk disk) throws IOException {
         Path condemned = MemberDir.find(home, CONDEMNED);
         if (Files.exists(condemned)) {
             throw condemned(home, Files.readString(condemned).strip());
         }
         if (MemberDir.identity(home).isPresent()) {
-            LogLocation.check(home, walDir);
+            LogLocation.check(home, walDir, disk);
         }
     }
 
@@ -135,17 +135,22 @@ public final class DataDir implements MemberFiles {
     /// @throws UnusableDataDir when the directory belongs to another member or cluster, is in use, or cannot
     ///     be used
     public static DataDir open(Path dataDir, @Nullable Path walDir, MemberIdentity wanted) {
-        Path home = TakenOverDir.home(dataDir);
-        return home.equals(dataDir)
-                ? openHome(dataDir, walDir, wanted)
-                : openHome(home, TakenOverDir.log(walDir), wanted);
+        return open(dataDir, walDir, wanted, new FileDisk());
     }
 
-    private static DataDir openHome(Path dataDir, @Nullable Path walDir, MemberIdentity wanted) {
+    /// Like [#open(Path,Path,MemberIdentity)], for a member whose log is on `disk`.
+    public static DataDir open(Path dataDir, @Nullable Path walDir, MemberIdentity wanted, Disk disk) {
+        Path home = TakenOverDir.home(dataDir);
+        return home.equals(dataDir)
+                ? openHome(dataDir, walDir, wanted, disk)
+                : openHome(home, TakenOverDir.log(walDir), wanted, disk);
+    }
+
+    private static DataDir openHome(Path dataDir, @Nullable Path walDir, MemberIdentity wanted, Disk disk) {
         Optional<MemberIdentity> present = inspect(dataDir);
         present.ifPresent(found -> checkSame(dataDir, found, wanted));
         try {
-            checkMember(dataDir, walDir);
+            checkMember(dataDir, walDir, disk);
             FilePermissions.makeDirectory(dataDir);
             FileChannel lock = lock(dataDir);
             try {

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +48,7 @@ final class LogLocation {
     ///
     /// @param walDir null for the default location
     /// @throws UnusableDataDir when it is not
-    static void check(Path dataDir, @Nullable Path walDir) throws IOException {
+    static void check(Path dataDir, @Nullable Path walDir, Disk disk) throws IOException {
         if (Files.exists(MemberDir.find(dataDir, STARTING))) {
             return;
         }
@@ -57,8 +56,8 @@ final class LogLocation {
         Path wanted = walDir != null ? walDir : inside;
         Optional<Path> saved = saved(MemberDir.find(dataDir, WAL_DIR));
         Path last = saved.orElse(inside);
-        Optional<Path> found = newestSegment(wanted);
-        Optional<Path> known = newestSegment(last);
+        Optional<Path> found = newestSegment(wanted, disk);
+        Optional<Path> known = newestSegment(last, disk);
         if (found.isEmpty() && known.isEmpty()) {
             Path missing = Files.exists(wanted)
                     ? wanted
@@ -108,12 +107,13 @@ final class LogLocation {
         return isCopy ? Optional.empty() : Optional.of(Path.of(lines.getFirst()));
     }
 
-    static Optional<Path> newestSegment(Path directory) throws IOException {
+    static Optional<Path> newestSegment(Path directory, Disk disk) throws IOException {
         if (!Files.isDirectory(directory)) {
             return Optional.empty();
         }
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(file -> file.toString().endsWith(".log")).max(Comparator.naturalOrder());
-        }
+        return disk.list(directory).stream()
+                .filter(name -> name.endsWith(".log"))
+                .max(Comparator.naturalOrder())
+                .map(directory::resolve);
     }
 }
