@@ -3,10 +3,12 @@ package io.muster.keyspace.server.web;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
+import io.javalin.http.Header;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
@@ -69,9 +71,11 @@ record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> re
     }
 
     /// A request whose body has arrived, with a path that servlets accept. They reject encoded characters that could
-    /// make a path ambiguous; a cleaned and decoded path has none.
+    /// make a path ambiguous; a cleaned and decoded path has none. Javalin must see the method that was admitted,
+    /// so the header that would override it is removed.
     private static final class Admitted extends Request.Wrapper {
         private final HttpURI uri;
+        private final HttpFields headers;
         private Content.Chunk next;
 
         Admitted(Exchange exchange) {
@@ -80,12 +84,20 @@ record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> re
             uri = HttpURI.build(exchange.request().getHttpURI())
                     .pathQuery(new RequestPath(exchange.path()).location(query))
                     .asImmutable();
+            headers = HttpFields.build(exchange.request().getHeaders())
+                    .remove(Header.X_HTTP_METHOD_OVERRIDE)
+                    .asImmutable();
             next = Content.Chunk.from(ByteBuffer.wrap(exchange.body()), true);
         }
 
         @Override
         public HttpURI getHttpURI() {
             return uri;
+        }
+
+        @Override
+        public HttpFields getHeaders() {
+            return headers;
         }
 
         @Override
