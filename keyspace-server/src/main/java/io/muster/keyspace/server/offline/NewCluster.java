@@ -13,6 +13,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,10 +79,10 @@ public final class NewCluster {
     /// @throws UnusableDataDir when there is data already
     public void begin(Path dataDir, @Nullable Path walDir, StoreImage image) throws IOException {
         Path member = MemberDir.in(dataDir);
-        if (DataDir.isOurs(dataDir) || holdsFiles(member, 2)) {
+        if (DataDir.isOurs(dataDir) || !files(member, 2).isEmpty()) {
             throw exists(dataDir);
         }
-        if (walDir != null && holdsFiles(walDir, 1)) {
+        if (walDir != null && !files(walDir, 1).isEmpty()) {
             throw exists(walDir);
         }
         try (Scratch scratch = Scratch.in(dataDir)) {
@@ -94,8 +95,9 @@ public final class NewCluster {
             Directories.delete(member);
             Files.move(made, member);
         } catch (IOException | RuntimeException e) {
-            if (walDir != null) {
-                Directories.empty(walDir);
+            // It had no files, but its subdirectories may belong to others.
+            for (Path file : walDir == null ? List.<Path>of() : files(walDir, 1)) {
+                Files.delete(file);
             }
             throw e;
         }
@@ -112,12 +114,12 @@ public final class NewCluster {
                 image.access());
     }
 
-    private static boolean holdsFiles(Path directory, int depth) throws IOException {
+    private static List<Path> files(Path directory, int depth) throws IOException {
         if (!Files.exists(directory)) {
-            return false;
+            return List.of();
         }
-        try (Stream<Path> files = Files.walk(directory, depth)) {
-            return files.anyMatch(file -> !Files.isDirectory(file));
+        try (Stream<Path> files = Files.walk(directory, depth, FileVisitOption.FOLLOW_LINKS)) {
+            return files.filter(file -> !Files.isDirectory(file)).toList();
         }
     }
 
