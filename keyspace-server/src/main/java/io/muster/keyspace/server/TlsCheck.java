@@ -3,12 +3,15 @@ package io.muster.keyspace.server;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.tls.RevocationList;
 import io.muster.keyspace.server.tls.SelfSigned;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.TlsSettings;
 import io.muster.keyspace.server.tls.UnusableTls;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -57,8 +60,16 @@ record TlsCheck(Set<String> faults, Set<String> warnings) {
             files(settings.files());
             crl(settings.rules().crl());
             if (settings.selfSigned()) {
-                attempt(() -> SelfSigned.existing(fixtures).ifPresent(this::files));
+                attempt(() -> SelfSigned.existing(fixtures).ifPresentOrElse(this::files, () -> writable(fixtures)));
             }
+        }
+    }
+
+    private void writable(Path fixtures) {
+        try {
+            Directories.checkWritable(fixtures);
+        } catch (IOException e) {
+            faults.add("cannot make a self-signed certificate in " + fixtures + ": " + Reason.of(e));
         }
     }
 

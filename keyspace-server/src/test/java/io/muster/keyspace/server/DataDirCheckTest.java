@@ -10,6 +10,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.etcd.Takeover;
 import io.muster.keyspace.server.log.Directories;
+import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.StartFailure;
@@ -95,8 +96,12 @@ class DataDirCheckTest {
         assertRefused("holds the log of an earlier takeover", V2, flag);
         assertEquals(before, files());
 
-        DataDirCheck check = DataDirCheck.of(config("--wal-dir=" + wal.resolve("muster")));
-        assertTrue(check.warnings().toString().contains("holds a log, but"), check::toString);
+        assertCheckFails(
+                "give each member its own --wal-dir",
+                "--name=other",
+                "--initial-cluster-token=other",
+                flag + "/muster");
+        assertCheckFails("holds a log, but", "--discovery=http://127.0.0.1:1/token", flag + "/muster");
 
         Files.move(wal.resolve("muster"), root.resolve("away"));
         assertTrue(takeOver(V2, flag).contains("v3 keys"));
@@ -158,6 +163,47 @@ class DataDirCheckTest {
         Files.createFile(Files.createDirectory(data).resolve("member"));
         StartFailure failure = assertThrows(StartFailure.class, () -> DataDirCheck.of(config()));
         assertTrue(String.valueOf(failure.getMessage()).contains("member is not a directory"), failure::getMessage);
+    }
+
+    @Test
+    void checkComparesTheFlagsWithTheMemberOfATakeover() throws Exception {
+        OldData.unpack(OldData.OF_ETCD, root);
+        String other =
+                Backup.of(root.resolve("m2"), null, root).member().peerUrls().getFirst();
+        data = root.resolve("m1");
+        assertCheckFails("is the address of member", "--initial-advertise-peer-urls=" + other);
+    }
+
+    @Test
+    void checkReadsWhatAStartWithoutAMemberNeeds() throws Exception {
+        data = root.resolve("new");
+        Path wal = Files.createDirectories(root.resolve("wal"));
+        Files.createFile(wal.resolve("README"));
+        assertCheckFails("needs a cluster to join", "--wal-dir=" + wal, "--initial-cluster-state=existing");
+
+        Files.createFile(Files.createDirectory(data).resolve("fixtures"));
+        assertCheckFails("fixtures is not a directory", "--peer-auto-tls", "--listen-peer-urls=https://127.0.0.1:2380");
+
+        Files.writeString(Files.createDirectory(data.resolve("proxy")).resolve("cluster"), "junk");
+        assertCheckFails("cannot read the proxy's cluster file", "--proxy=on");
+    }
+
+    @Test
+    void aFailedRestoreDeletesNoFilesOfOthers() throws Exception {
+        Backup backup = Backup.of(data, null, root);
+        NewCluster cluster = NewCluster.alone(backup);
+        Path linked = Files.createDirectory(root.resolve("linked"));
+        Files.createSymbolicLink(linked.resolve("member"), data.resolve("member"));
+        List<Path> before = files();
+        assertThrows(IOException.class, () -> cluster.begin(root.resolve("middle.db/new"), data, backup.image()));
+        assertThrows(UnusableDataDir.class, () -> cluster.begin(linked, null, backup.image()));
+        assertEquals(before, files());
+    }
+
+    private void assertCheckFails(String reason, String... flags) throws StartFailure {
+        ConfigCheck check = ConfigCheck.of(config(flags));
+        assertFalse(check.passed(), check::report);
+        assertTrue(check.report().contains(reason), check::report);
     }
 
     private void assertRefused(String reason, String... flags) throws StartFailure {

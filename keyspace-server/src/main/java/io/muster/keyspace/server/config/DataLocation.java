@@ -2,6 +2,7 @@ package io.muster.keyspace.server.config;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
@@ -24,8 +25,9 @@ public record DataLocation(Path dataDir, @Nullable Path walDir) {
 
     /// Whether there are no files of a member. Muster's are in `muster` beside those of etcd; etcd 2.0 had no `member`.
     public boolean isEmpty() {
-        return Stream.of("identity", "member", "muster", "wal").noneMatch(name -> holdsFiles(dataDir.resolve(name), 2))
-                && (walDir == null || !holdsFiles(walDir, 1));
+        return Stream.of("identity", "member", "muster", "wal")
+                        .noneMatch(name -> holdsFiles(dataDir.resolve(name), 2, ""))
+                && (walDir == null || !holdsFiles(walDir, 1, ".wal"));
     }
 
     private static Optional<Path> dataDir(FlagValues values, String name, Consumer<String> faults) {
@@ -56,9 +58,10 @@ public record DataLocation(Path dataDir, @Nullable Path walDir) {
     }
 
     // Also when they cannot be read.
-    private static boolean holdsFiles(Path place, int depth) {
-        try (Stream<Path> files = Files.walk(place, depth)) {
-            return files.anyMatch(Files::isRegularFile);
+    private static boolean holdsFiles(Path place, int depth, String suffix) {
+        try (Stream<Path> files = Files.walk(place, depth, FileVisitOption.FOLLOW_LINKS)) {
+            return files.anyMatch(
+                    file -> Files.isRegularFile(file) && file.toString().endsWith(suffix));
         } catch (NoSuchFileException e) {
             return false;
         } catch (IOException | UncheckedIOException e) {

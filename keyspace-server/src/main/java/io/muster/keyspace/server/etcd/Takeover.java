@@ -94,11 +94,14 @@ public final class Takeover {
         });
     }
 
+    /// The member that a takeover would create, and a description of that step.
+    public record Preview(MemberIdentity identity, String action) {}
+
     /// What [#prepare] would do, without writing or locking anything. etcd may be running.
     ///
     /// @return empty when there is nothing to take over
     /// @throws UnusableDataDir when it would fail
-    public static Optional<String> preview(
+    public static Optional<Preview> preview(
             DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
         Path dataDir = data.dataDir();
         return explained(dataDir, () -> {
@@ -111,11 +114,13 @@ public final class Takeover {
             Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), true));
             MemberIdentity identity = takeover.identity(name, forceNewCluster);
             guard.accept(takeover.origin);
-            return Optional.of("take over member %x of etcd %s, with %d v2 keys"
-                    .formatted(
-                            identity.memberId(),
-                            takeover.origin.versionText(),
-                            takeover.state.image().root().size()));
+            return Optional.of(new Preview(
+                    identity,
+                    "take over member %x of etcd %s, with %d v2 keys"
+                            .formatted(
+                                    identity.memberId(),
+                                    takeover.origin.versionText(),
+                                    takeover.state.image().root().size())));
         });
     }
 

@@ -88,37 +88,43 @@ public final class V04Takeover {
     /// What [#perform] would do, without writing anything.
     ///
     /// @throws UnusableDataDir when it would fail
-    public static String preview(DataSettings data, String name) {
+    public static Takeover.Preview preview(DataSettings data, String name) {
         Path dataDir = data.dataDir();
         try {
             TakenOverDir.checkIsFree(dataDir, data.walDir());
             V04Directory directory = V04Directory.find(dataDir).orElseThrow();
             directory.checkIsWhole();
             V04State state = V04State.read(directory, Instant.now());
-            MemberInfo self = new V04Takeover(dataDir, state).self(name);
-            return "take over machine " + self.name() + " of etcd 0.4, with "
-                    + state.latest().root().size() + " keys";
+            return new Takeover.Preview(
+                    new V04Takeover(dataDir, state).identity(name),
+                    "take over machine " + name + " of etcd 0.4, with "
+                            + state.latest().root().size() + " keys");
         } catch (IOException | UncheckedIOException e) {
             throw new UnusableDataDir("cannot take over data directory " + dataDir + ": " + Reason.of(e), e);
         }
     }
 
-    private WrittenState write(DataSettings data, String name, String mark) throws IOException {
+    private MemberIdentity identity(String name) throws IOException {
         MemberInfo self = self(name);
-        StoreImage image = state.image();
-        V04Log.End committed = state.committed();
-        if (committed.index() == 0) {
+        if (state.committed().index() == 0) {
             throw refused("its machine has not received anything from its cluster yet; remove the directory");
         }
-        List<Long> voters = List.copyOf(image.members().present().keySet());
+        List<Long> voters = List.copyOf(state.image().members().present().keySet());
         // The oldest machine is the same for all of them, even if some do not know the latest ones.
         long clusterId = MemberIds.cluster(List.of(machines.getFirst().member().id()));
-        MemberIdentity identity = new MemberIdentity(
+        return new MemberIdentity(
                 clusterId,
                 self.id(),
                 machines.stream().map(V04Registration::member).toList(),
                 voters,
                 true);
+    }
+
+    private WrittenState write(DataSettings data, String name, String mark) throws IOException {
+        MemberIdentity identity = identity(name);
+        List<Long> voters = identity.founders();
+        StoreImage image = state.image();
+        V04Log.End committed = state.committed();
         SnapshotMeta meta =
                 new SnapshotMeta(committed.index(), committed.term(), new SnapshotMeta.Group(0, voters, voters));
         LogRecord.Vote vote = new LogRecord.Vote(state.term(), 0);

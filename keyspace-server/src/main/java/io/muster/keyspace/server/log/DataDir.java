@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -107,6 +108,10 @@ public final class DataDir implements MemberFiles {
                     Directories.checkWritable(directory);
                 }
             }
+            Path lock = home.resolve("lock");
+            if (Files.exists(lock) && !Files.isWritable(lock)) {
+                throw new AccessDeniedException(lock.toString());
+            }
             checkMember(home, log, new FileDisk());
             DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
             if (isOurs(dataDir)) {
@@ -116,6 +121,11 @@ public final class DataDir implements MemberFiles {
         } catch (IOException e) {
             throw new UnusableDataDir("cannot use data directory " + dataDir + ": " + Reason.of(e), e);
         }
+    }
+
+    /// Fails unless a new member with this identity could start on the log in `walDir`.
+    public static void checkLog(Path dataDir, Path walDir, MemberIdentity identity) throws IOException {
+        new StorageCheck(identity, walDir, MemberDir.in(dataDir).resolve("snap")).run();
     }
 
     private static void checkMember(Path home, @Nullable Path walDir, Disk disk) throws IOException {

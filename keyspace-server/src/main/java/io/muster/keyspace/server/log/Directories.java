@@ -12,7 +12,7 @@ public final class Directories {
     private Directories() {}
 
     /// Fails unless files can be created in the directory, after creating it if necessary.
-    static void checkWritable(Path directory) throws IOException {
+    public static void checkWritable(Path directory) throws IOException {
         Path existing = directory.toAbsolutePath();
         while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
             existing = existing.getParent();
