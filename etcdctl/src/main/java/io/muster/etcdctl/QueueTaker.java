@@ -64,7 +64,10 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
         }
         try (Presence taken = Presence.ofShared(client, created.get(), pop.ttl())) {
             Result found = client.read(key);
-            if (found.isRefusal(ErrorCode.KEY_NOT_FOUND) || !taken.loss().isEmpty()) {
+            // A directory is a pusher's marker in the place of an item that was removed.
+            if (found.isRefusal(ErrorCode.KEY_NOT_FOUND)
+                    || found.event().node().dir()
+                    || !taken.loss().isEmpty()) {
                 return Optional.empty();
             }
             Node item = found.event().node();

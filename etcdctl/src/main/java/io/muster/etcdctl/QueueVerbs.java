@@ -12,7 +12,7 @@ import java.util.List;
 /// `queue push` and `queue pop`: values that are handed out once, oldest first.
 final class QueueVerbs {
     private static final Flag STDIN =
-            Flag.toggle("stdin", "pass the value on standard input, for large or binary values");
+            Flag.toggle("stdin", "pass the value on standard input, for large values or NUL bytes");
     private static final Flag KEEP_ORDER =
             Flag.toggle("keep-order", "leave a failed value at the front instead of moving it to the end");
 
@@ -39,7 +39,7 @@ final class QueueVerbs {
     private QueueVerbs() {}
 
     private static Subcommand push(Arguments line, Terminal terminal) throws CommandFailure {
-        return new Push(queue(line), VerbTable.value(line, terminal));
+        return new Push(queue(line), VerbTable.value(line, terminal, true));
     }
 
     private static Subcommand pop(Arguments line, Terminal terminal) throws CommandFailure {

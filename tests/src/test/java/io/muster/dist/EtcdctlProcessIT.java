@@ -55,6 +55,15 @@ class EtcdctlProcessIT {
     }
 
     @Test
+    void unusableInputIsNotPushed() throws IOException {
+        String failure = "Error:  cannot read the value from standard input: ";
+        assertEquals(new Command(1, "", failure + "Bad file descriptor\n"), shell("$CTL queue push in <&-"));
+        assertEquals(
+                new Command(1, "", failure + "it is not UTF-8 text; encode it with base64\n"),
+                shell("printf '\\377' | $CTL queue push in"));
+    }
+
+    @Test
     void unprintedOutputIsNotConsumed() throws IOException {
         assertTrue(cluster.client(0).set("/queues/out/1", "x").ok());
 
