@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.wire.Utf8;
@@ -57,7 +58,10 @@ enum DocumentFormat {
             } catch (JsonProcessingException e) {
                 String line =
                         e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
-                throw new IllegalArgumentException(line + e.getOriginalMessage(), e);
+                String cause = e instanceof JsonEOFException
+                        ? "the document ends too early; is the file truncated?"
+                        : e.getOriginalMessage();
+                throw new IllegalArgumentException(line + cause, e);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

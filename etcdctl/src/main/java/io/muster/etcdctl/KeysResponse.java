@@ -28,7 +28,7 @@ record KeysResponse(Event event, long storeIndex) {
             throw CommandFailure.error(
                     ExitCode.SERVER_ERROR,
                     "client: HTTP status " + reply.status()
-                            + " without an answer of the v2 API; is the endpoint an etcd server?");
+                            + " without an answer of the v2 API; is the endpoint an etcd server, with --enable-v2=true?");
         }
     }
 

@@ -149,6 +149,7 @@ class ImportExportTest {
             delimiter = '|',
             value = {
                 "x.json | {\"a\": null} | line 1: neither a text nor a mapping",
+                "x.json | {\"a\": {\"b\": 1} | line 1: the document ends too early",
                 "x.json | {\"a\": [1]} | line 1: neither a text nor a mapping",
                 "x.json | {\"a\": 1, \"a\": 2} | line 1: Duplicate field 'a'",
                 "x.json | {\"a\": 1} x | line 1: Unrecognized token 'x'",

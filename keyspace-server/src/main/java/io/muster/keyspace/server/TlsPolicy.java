@@ -146,7 +146,8 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
         String flags = "--" + prefix + "trusted-ca-file without --" + prefix + "client-cert-auth ";
         if (requiresCertificates(settings)) {
             return Optional.of(flags + "requires client certificates, as in etcd 3.4 and later, because " + reason
-                    + "; --compat=2.3 accepts connections without one");
+                    + "; --compat=2.3 accepts connections without one. Set --" + prefix
+                    + "client-cert-auth to require them on new and restored members too");
         }
         return Optional.of(flags + "accepts connections without a certificate, because "
                 + (settings.selfSigned() ? "--" + prefix + "auto-tls is set" : reason)

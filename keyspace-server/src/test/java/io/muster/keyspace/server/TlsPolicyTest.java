@@ -48,7 +48,7 @@ class TlsPolicyTest {
     void settingsOfEtcd3CloseThePorts() throws StartFailure {
         for (String flag : List.of("--compat=3.4", "--quota-backend-bytes=1", "--tls-min-version=TLS1.2")) {
             assertEquals(List.of(REQUIRED, FROM_ITS_ADDRESS, FROM_ITS_ADDRESS), ports(policy(flag)), flag);
-            assertTrue(policy(flag).warnings().getFirst().endsWith("--compat=2.3 accepts connections without one"));
+            assertTrue(policy(flag).warnings().getFirst().contains("--compat=2.3 accepts connections without one"));
         }
         assertEquals(REQUIRED, policy("--peer-skip-client-san-verification").peers());
         assertEquals(
