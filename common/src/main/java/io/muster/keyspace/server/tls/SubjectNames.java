@@ -1,10 +1,13 @@
 package io.muster.keyspace.server.tls;
 
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,8 +50,14 @@ record SubjectNames(List<String> hosts, List<InetAddress> addresses) {
         try {
             for (Rdn part : new LdapName(subject.getName()).getRdns()) {
                 Attribute name = part.toAttributes().get("CN");
-                if (name != null && name.get() instanceof String text) {
-                    found = text;
+                if (name != null) {
+                    // DER orders the values of one RDN by length, then by content.
+                    found = Collections.list(name.getAll()).stream()
+                            .filter(String.class::isInstance)
+                            .map(String.class::cast)
+                            .max(Comparator.comparingInt((String text) -> text.getBytes(StandardCharsets.UTF_8).length)
+                                    .thenComparing(Comparator.naturalOrder()))
+                            .orElse(found);
                 }
             }
         } catch (NamingException e) {

@@ -4,6 +4,7 @@ import static io.muster.keyspace.fixture.TestExtensions.emailOnly;
 import static io.muster.keyspace.fixture.TestExtensions.names;
 import static io.muster.keyspace.fixture.TestExtensions.permitting;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,13 +16,21 @@ import java.net.InetAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.Extension;
 import org.junit.jupiter.api.Test;
 
 /// Go's rules for certificates. `InstallerSettingsIT` presents the same client certificates to etcd.
 class CertificateRulesTest {
     private final TestAuthority ca = new TestAuthority("ca");
+
+    @Test
+    void theLastCommonNameOfAMultivaluedRdnCounts() {
+        assertEquals(Optional.of("zz"), SubjectNames.commonName(new X500Principal("CN=ok+CN=zz")));
+        assertEquals(Optional.of("ok"), SubjectNames.commonName(new X500Principal("CN=ok+CN=z")));
+    }
 
     @Test
     void verifiesChainsAsGoDoes() {
