@@ -149,8 +149,12 @@ public final class RebootLock {
         if (!(wanted instanceof Done(Semaphore before, Semaphore now)) || before.equals(now)) {
             return CompletableFuture.completedFuture(wanted);
         }
+        String value = SemaphoreJson.write(now);
+        if (value.length() > SemaphoreJson.CHARS_MAX) {
+            return CompletableFuture.completedFuture(new Refused(Reason.FULL, "the lock has too many holders"));
+        }
         Condition unchanged = new Condition("", node.modifiedIndex());
-        return submit.apply(new Command.CompareAndSwap(key, SemaphoreJson.write(now), null, unchanged, false))
+        return submit.apply(new Command.CompareAndSwap(key, value, null, unchanged, false))
                 .thenCompose(written -> written instanceof Event
                         ? CompletableFuture.completedFuture(wanted)
                         : again(written, step, left));

@@ -45,6 +45,32 @@ class RebootLockTest {
     }
 
     @Test
+    void locksHaveASizeLimit() {
+        String id = "m".repeat(SemaphoreJson.CHARS_MAX / 2);
+        done(lock.resize(3));
+        done(lock.take(id, new Quorum(List.of())));
+        assertEquals(
+                new Refused(Reason.FULL, "the lock has too many holders"),
+                lock.take(id + 2, new Quorum(List.of())).join());
+        done(lock.release(id));
+
+        String large = SemaphoreJson.write(new Semaphore(1, 2, List.of(id)));
+        for (int i = 0; i < 10; i++) {
+            keyspace.submit(new Command.Set(
+                            RebootLock.GROUPS.child("g" + i).child("semaphore"), false, large, null, false))
+                    .join();
+        }
+        keyspace.submit(new Command.Set(lock.key(), false, large.replace(id, id + id), null, false))
+                .join();
+        assertEquals(
+                Reason.UNREADABLE,
+                assertInstanceOf(Refused.class, lock.status().join()).reason());
+        assertEquals(
+                7,
+                LockStatus.below(((Event) keyspace.look(RebootLock.ALL)).node()).size());
+    }
+
+    @Test
     void placesCanBeFewerThanHolders() {
         done(lock.resize(3));
         done(lock.take("m2", new Quorum(List.of())));
