@@ -58,9 +58,8 @@ final class AuthApi {
         for (String collection : List.of(path, path + "/")) {
             routes.serve(collection, "GET", Audience.ADMIN, context -> {
                 identify(context);
-                list.accept(
-                        member.access(),
-                        LargeResponse.sink(context.contentType(Routes.JSON).outputStream()));
+                Routes.stream(
+                        context.contentType(Routes.JSON), out -> list.accept(member.access(), LargeResponse.sink(out)));
             });
         }
         for (String item : List.of(path + "/{name}", path + "/{name}/")) {
@@ -125,12 +124,14 @@ final class AuthApi {
         } else if (updates && asked.roles() != null && !asked.roles().isEmpty()) {
             Routes.message(context, 400, "User JSON contains both roles and grant/revoke");
         } else {
-            context.future(() -> hashed(asked.password())
-                    .thenCompose(hash -> member.change(
-                            updates
-                                    ? new AccessChange.UpdateUser(name, hash, asked.grant(), asked.revoke())
-                                    : new AccessChange.PutUser(name, hash, asked.roles())))
-                    .thenAccept(outcome -> answer(context, outcome)));
+            Routes.respondWhen(
+                    context,
+                    hashed(asked.password())
+                            .thenCompose(hash -> member.change(
+                                    updates
+                                            ? new AccessChange.UpdateUser(name, hash, asked.grant(), asked.revoke())
+                                            : new AccessChange.PutUser(name, hash, asked.roles()))),
+                    outcome -> answer(context, outcome));
         }
     }
 
@@ -173,7 +174,7 @@ final class AuthApi {
     }
 
     private void change(Context context, AccessChange change) {
-        context.future(() -> member.change(change).thenAccept(outcome -> answer(context, outcome)));
+        Routes.respondWhen(context, member.change(change), outcome -> answer(context, outcome));
     }
 
     private static void answer(Context context, CommandOutcome outcome) {

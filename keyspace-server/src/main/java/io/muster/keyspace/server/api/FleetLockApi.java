@@ -110,7 +110,7 @@ final class FleetLockApi {
     }
 
     private static void steadyState(Context context, RebootLock lock, FleetLockClient client) {
-        context.future(() -> lock.release(client.id()).thenAccept(outcome -> respond(context, outcome)));
+        Routes.respondWhen(context, lock.release(client.id()), outcome -> respond(context, outcome));
     }
 
     private void preReboot(Context context, RebootLock lock, FleetLockClient client) {
@@ -131,7 +131,7 @@ final class FleetLockApi {
                         groupsBeingCreated.decrementAndGet();
                     }
                 });
-        context.future(() -> outcome.thenAccept(result -> respond(context, result)));
+        Routes.respondWhen(context, outcome, result -> respond(context, result));
     }
 
     // Requests in progress count too, or a burst would pass the limit.

@@ -139,7 +139,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
         deep = Nesting.isTooDeep(path());
         if (RequestBody.isPresent(request)) {
             // A body that nobody needs is still read, so that the connection stays usable.
-            RequestBody.read(this, !denied && !deep && route().body().format() != Body.Format.IGNORED);
+            RequestBody.read(this, !denied && !deep && usesBody());
         } else {
             bodyArrived(NOTHING);
         }
@@ -184,6 +184,12 @@ public final class Exchange implements Consumer<@Nullable Object> {
         }
         Request.addCompletionListener(request, _ -> budget.leave(units));
         return true;
+    }
+
+    // No route reads the body of a GET, and a watch would hold it for any time.
+    private boolean usesBody() {
+        return route().body().format() != Body.Format.IGNORED
+                && !request.getMethod().equals("GET");
     }
 
     private boolean isDenied() {

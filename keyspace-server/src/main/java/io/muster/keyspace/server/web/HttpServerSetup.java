@@ -35,6 +35,8 @@ public final class HttpServerSetup {
         config.startup.showOldJavalinVersionWarning = false;
         config.startup.startupWatcherEnabled = false;
         config.http.generateEtags = false;
+        // The admission path has applied the route's limit.
+        config.http.maxRequestSize = ClientLimits.MOST_REQUEST_BYTES;
         config.http.compressionStrategy = CompressionStrategy.NONE;
         WorkerRoute.install(config);
         config.jetty.modifyHttpConfiguration(HttpServerSetup::beLenient);

@@ -102,8 +102,10 @@ public final class RequestBody implements Runnable {
     }
 
     private boolean take(ByteBuffer buffer) {
+        // A chunked body may turn out to be small.
+        long counted = received > SMALL_BYTES ? received : 0;
         received += buffer.remaining();
-        if (taken != null && !taken.grow(buffer.remaining())) {
+        if (taken != null && received > SMALL_BYTES && !taken.grow(received - counted)) {
             return false;
         }
         if (keep) {

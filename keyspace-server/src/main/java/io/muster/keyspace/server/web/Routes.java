@@ -6,8 +6,13 @@ import io.muster.admission.Audience;
 import io.muster.admission.Body;
 import io.muster.admission.Route;
 import io.muster.admission.RouteTable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.eclipse.jetty.http.HttpHeader;
@@ -101,6 +106,30 @@ public final class Routes {
 
     public static void text(Context context, int status, String text) {
         context.status(status).contentType(TEXT).result(text);
+    }
+
+    /// The writer of a response's body.
+    public interface BodyWriter {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /// Sends a body from a virtual thread, so that a client that does not read holds no worker.
+    public static void stream(Context context, BodyWriter body) {
+        context.future(() -> CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        body.writeTo(context.outputStream());
+                    } catch (IOException | UncheckedIOException _) {
+                        // The client has disconnected.
+                    }
+                },
+                Thread::startVirtualThread));
+    }
+
+    /// Responds when a result is known. Sending may block, so it never runs on the thread that completes the result,
+    /// which may be the Raft engine's.
+    public static <T> void respondWhen(Context context, CompletableFuture<T> result, Consumer<T> respond) {
+        context.future(() -> result.thenAcceptAsync(respond, Thread::startVirtualThread));
     }
 
     /// Responds with an error message, in the format of the APIs other than the keys API.

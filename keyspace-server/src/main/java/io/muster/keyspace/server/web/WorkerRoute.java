@@ -21,16 +21,20 @@ import org.jspecify.annotations.Nullable;
 /// @param rejections null for the port's format
 record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> rejections) implements RouteHandler {
 
-    // Smaller responses fit into the buffer that every connection has.
+    // Smaller responses fit into the connection's buffer, which Jetty sends without a thread.
     private static final int COUNTED_BYTES = 32 << 10;
 
     /// Makes Javalin run the handler of each request's route.
     static void install(JavalinConfig config) {
+        config.jetty.modifyHttpConfiguration(http -> {
+            http.setOutputBufferSize(COUNTED_BYTES);
+            http.setOutputAggregationSize(COUNTED_BYTES);
+        });
         // Unlike an endpoint, this runs for every method and path.
         config.routes.before(context -> {
             Exchange exchange = Exchange.of(context);
             ((WorkerRoute) exchange.handler()).handler.handle(context);
-            countResponse(context, exchange);
+            sendIfLarge(context, exchange);
             context.skipRemainingHandlers();
         });
     }
@@ -60,11 +64,17 @@ record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> re
         }
     }
 
-    private static void countResponse(Context context, Exchange exchange) throws IOException {
+    private static void sendIfLarge(Context context, Exchange exchange) throws IOException {
         InputStream result = context.resultInputStream();
-        int size = result == null ? 0 : result.available();
+        if (result == null || result.available() < COUNTED_BYTES) {
+            return;
+        }
         Limit budget = exchange.usage().responseBytes;
-        if (size > COUNTED_BYTES && !exchange.hold(budget, size)) {
+        if (exchange.hold(budget, result.available() + COUNTED_BYTES)) {
+            byte[] body = result.readAllBytes();
+            context.result("");
+            Routes.stream(context, out -> out.write(body));
+        } else {
             context.header("Retry-After", "1");
             Routes.text(context, 503, budget.refusal() + "\n");
         }
