@@ -8,16 +8,22 @@ import io.muster.admission.Reservation;
 final class HeadMemory implements AutoCloseable {
 
     // Small heads are limited by the number of connections.
-    private static final int SMALL_BYTES = 16 << 10;
+    private static final int SMALL_BYTES = 2 << 10;
+
+    // The first connections may have larger ones, so that they work while others exhaust the budget.
+    private static final int FIRST_BYTES = 16 << 10;
+    private static final long FIRST_CONNECTIONS = Runtime.getRuntime().maxMemory() / (32 * FIRST_BYTES);
 
     // For the objects of a header or a query parameter. The budget allows for five times this.
     private static final int FIELD_BYTES = 32;
 
     private final Reservation taken;
-    private volatile long covered = SMALL_BYTES;
+    private volatile long covered;
     private int fields;
 
-    HeadMemory(Budget budget) {
+    /// @param connections the number of the port's other connections
+    HeadMemory(Budget budget, long connections) {
+        this.covered = connections < FIRST_CONNECTIONS ? FIRST_BYTES : SMALL_BYTES;
         this.taken = budget.reserve();
     }
 

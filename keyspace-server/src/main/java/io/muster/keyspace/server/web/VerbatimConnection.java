@@ -51,7 +51,7 @@ final class VerbatimConnection extends HttpConnection {
     VerbatimConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint, PortUsage usage) {
         super(configuration, connector, endPoint);
         this.usage = usage;
-        this.head = new HeadMemory(usage.headBytes);
+        this.head = new HeadMemory(usage.headBytes, usage.connections.used());
     }
 
     /// The HTTP connection on an end point, with or without TLS; null when there is none yet.
