@@ -186,10 +186,13 @@ public final class Exchange implements Consumer<@Nullable Object> {
         return true;
     }
 
-    // No route reads the body of a GET, and a watch would hold it for any time.
+    // No route reads a form from the body of a GET, and a watch would hold it for any time.
     private boolean usesBody() {
-        return route().body().format() != Body.Format.IGNORED
-                && !request.getMethod().equals("GET");
+        return switch (route().body().format()) {
+            case IGNORED -> false;
+            case JSON -> true;
+            case FLAT -> !request.getMethod().equals("GET");
+        };
     }
 
     private boolean isDenied() {
