@@ -125,7 +125,12 @@ record QueueTaker(RetryingClient client, QueueVerbs.Pop pop, Holding holding, Te
     /// first to create a receipt counts.
     private void remove(Node item, String owner) throws CommandFailure, InterruptedException {
         RetryingClient patient = client.patient();
-        Result removal = patient.send(new Command.Delete(item.key(), false, false));
+        Result removal =
+                patient.send(new Command.CompareAndDelete(item.key(), new Condition("", item.modifiedIndex())));
+        if (removal.isRefusal(ErrorCode.COMPARE_FAILED)) {
+            throw CommandFailure.error(
+                    ExitCode.SERVER_ERROR, item.key() + " changed while it was processed, so it stays in the queue");
+        }
         boolean missing = removal.isRefusal(ErrorCode.KEY_NOT_FOUND);
         if (!missing) {
             removal.event();

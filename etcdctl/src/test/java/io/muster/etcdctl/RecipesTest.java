@@ -323,6 +323,21 @@ class RecipesTest {
         assertEquals("", etcdctl("ls", "/services/web").out());
     }
 
+    @Test
+    void anItemThatChangesWhileItIsProcessedStaysInTheQueue() throws Exception {
+        etcdctl("queue", "push", "jobs", "old");
+        String key = etcdctl("ls", "/queues/jobs").out().strip();
+        Path changed = directory.resolve("changed");
+        String worker = say("working") + "; until [ -e " + changed + " ]; do sleep 0.1; done";
+        CompletableFuture<CommandLine> popped = inBackground("queue", "pop", "jobs", "sh", "-c", worker);
+        Eventually.await("the command to run", () -> Files.exists(directory.resolve("told")));
+        etcdctl("set", key, "new");
+        Files.createFile(changed);
+
+        assertEquals(4, popped.get().exitCode());
+        assertEquals(new CommandLine(0, "new\n", ""), etcdctl("queue", "pop", "-n", "jobs"));
+    }
+
     private String say(String text) {
         return "echo " + text + " >>" + directory + "/told";
     }
