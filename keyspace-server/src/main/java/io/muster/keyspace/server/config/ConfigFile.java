@@ -113,7 +113,11 @@ final class ConfigFile {
         for (ConfigNode entry : node.children()) {
             // etcd matches keys in any case.
             String key = section + entry.key().toLowerCase(Locale.ROOT);
-            if (entries.put(key, entry) != null) {
+            ConfigNode earlier = entries.put(key, entry);
+            if (earlier != null && !earlier.key().equals(entry.key())) {
+                // etcd would apply both, so dropping one could lift a restriction.
+                faults.add(at(entry) + entry.key() + " repeats " + earlier.key() + " in another case; merge them");
+            } else if (earlier != null) {
                 warnings.add(at(entry) + key + " is repeated; only the last one is used");
             }
         }

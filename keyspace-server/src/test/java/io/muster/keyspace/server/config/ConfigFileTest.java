@@ -160,6 +160,8 @@ class ConfigFileTest {
         assertTrue(faults(latin.toString()).contains("not UTF-8"));
         assertTrue(faults(write("#".repeat((1 << 20) + 1))).contains("larger than"));
         assertTrue(faults(write("name: a\n---\nenable-v2: false")).contains("second YAML document"));
+        assertTrue(faults(write("Peer-Transport-Security: {allowed-cn: a}\npeer-transport-security: {}"))
+                .contains("in another case"));
     }
 
     @Test
