@@ -16,10 +16,6 @@
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
       <artifactId>grpc-messages</artifactId>
     </dependency>
     <dependency>
@@ -33,18 +29,6 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>common</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>keyspace</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>

@@ -20,12 +20,10 @@ record MemberCommands(AdminClient api, Terminal terminal) {
         for (MemberInfo member : members) {
             String peers = " peerURLs=" + String.join(",", member.peerUrls());
             if (member.name().isEmpty()) {
-                terminal.out().print(member.hexId() + "[unstarted]:" + peers + "\n");
+                terminal.printLine(member.hexId() + "[unstarted]:" + peers);
             } else {
-                terminal.out()
-                        .print(member.hexId() + ": name=" + member.name() + peers + " clientURLs="
-                                + String.join(",", member.clientUrls()) + " isLeader=" + (member.id() == leader)
-                                + "\n");
+                terminal.printLine(member.hexId() + ": name=" + member.name() + peers + " clientURLs="
+                        + String.join(",", member.clientUrls()) + " isLeader=" + (member.id() == leader));
             }
         }
         return ExitCode.OK;

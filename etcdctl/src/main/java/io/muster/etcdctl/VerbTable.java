@@ -245,16 +245,11 @@ final class VerbTable {
     }
 
     static String value(Arguments line, Terminal terminal) throws CommandFailure {
-        return value(line, terminal, false);
-    }
-
-    /// @param exact whether to refuse input that the v2 API would return changed
-    static String value(Arguments line, Terminal terminal, boolean exact) throws CommandFailure {
         if (line.words().size() > 1) {
             return line.words().get(1);
         }
         try {
-            String piped = exact ? terminal.readText() : terminal.readAll();
+            String piped = terminal.readAll();
             if (!piped.isEmpty()) {
                 return piped;
             }

@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.keyspace.server.process.StandardOutput;
+import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,11 +20,15 @@ public final class Fleetctl {
     private Fleetctl() {}
 
     public static void main(String[] args) {
-        StandardOutput output = StandardOutput.install(false);
-        var err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
-        int code = run(List.of(args), System.getenv(), System.in, System.out, err, Path.of("/etc/machine-id"));
+        int code = run(
+                List.of(args),
+                System.getenv(),
+                System.in,
+                stream(FileDescriptor.out, false),
+                stream(FileDescriptor.err, true),
+                Path.of("/etc/machine-id"));
         // All output is flushed. `exit` would first look for a logger.
-        Runtime.getRuntime().halt(output.exitCode(code));
+        Runtime.getRuntime().halt(code);
     }
 
     /// Runs one command line.
@@ -132,5 +136,10 @@ public final class Fleetctl {
     private static int show(PrintStream out, String text) {
         out.print(text);
         return 0;
+    }
+
+    private static PrintStream stream(FileDescriptor descriptor, boolean byLine) {
+        return new PrintStream(
+                new BufferedOutputStream(new FileOutputStream(descriptor)), byLine, StandardCharsets.UTF_8);
     }
 }

@@ -33,7 +33,6 @@ class SettingsHelpTest {
                 options.engineReconcileInterval(),
                 options.unitsDirectory(),
                 options.tokenLimit(),
-                options.apiClientTimeout(),
                 options.access());
     }
 }

@@ -61,10 +61,8 @@ final class ClusterLock {
         }
     }
 
-    /// Creates a missing lock, as locksmith does and FleetLock must not.
     LockOutcome release(String machine) throws CommandFailure {
-        LockOutcome status = status();
-        return status instanceof LockOutcome.Done ? await(lock.release(machine)) : status;
+        return await(lock.release(machine));
     }
 
     LockOutcome resize(int places) throws CommandFailure {

@@ -4,8 +4,8 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
-import io.muster.keyspace.server.process.StandardOutput;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,10 +30,11 @@ public final class Locksmithctl {
 
     public static void main(String[] args) {
         Machine machine = new Machine(Path.of("/"), System.getenv());
-        StandardOutput output = StandardOutput.install(true);
-        int code = run(List.of(args), System.getenv(), machine, System.out, System.err);
+        var out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
+        int code = run(List.of(args), System.getenv(), machine, out, System.err);
+        out.flush();
         // `exit` would first look for a logger
-        Runtime.getRuntime().halt(output.exitCode(code));
+        Runtime.getRuntime().halt(code);
     }
 
     /// Runs one command line.

@@ -2,7 +2,6 @@ package io.muster.agent;
 
 import io.muster.cloudconfig.schema.Explanation;
 import io.muster.cloudconfig.schema.JsonSchema;
-import io.muster.keyspace.server.process.StandardOutput;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,13 +37,12 @@ final class CheckCommands {
     }
 
     public static void main(String[] args) {
-        StandardOutput output = StandardOutput.install(true);
         PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, false, StandardCharsets.UTF_8);
         int status = run(List.of(args), out, err);
         out.flush();
         err.flush();
-        System.exit(output.exitCode(status));
+        System.exit(status);
     }
 
     /// Whether a command line names one of these commands.

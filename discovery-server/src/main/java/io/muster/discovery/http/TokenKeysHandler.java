@@ -11,8 +11,9 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.server.api.ClientSettings;
 import io.muster.keyspace.server.api.KeysHandler;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.PortUsage;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of keys below tokens. It answers as `/v2/keys` does.
@@ -20,14 +21,12 @@ final class TokenKeysHandler implements AutoCloseable {
     private final Backend backend;
     private final Registry registry;
     private final ClientSettings settings;
-    private final PortUsage usage;
 
     // Created at the first request, since an external etcd reports its cluster's id only then.
     private @Nullable KeysHandler clientHandler;
     private @Nullable KeysHandler readOnlyHandler;
 
-    TokenKeysHandler(Backend backend, Registry registry, ClientSettings settings, PortUsage usage) {
-        this.usage = usage;
+    TokenKeysHandler(Backend backend, Registry registry, ClientSettings settings) {
         this.backend = backend;
         this.registry = registry;
         this.settings = settings;
@@ -36,11 +35,11 @@ final class TokenKeysHandler implements AutoCloseable {
     /// Answers a request, now or later.
     ///
     /// @param key a key below the token's directory, with the client's name for the token
-    void serve(Token name, Key key, Exchange exchange) {
+    void serve(Token name, Key key, Request request, Response response, Callback callback) {
         if (backend.mayBlock()) {
-            Thread.startVirtualThread(() -> serveNow(name, key, exchange));
+            Thread.startVirtualThread(() -> serveNow(name, key, request, response, callback));
         } else {
-            serveNow(name, key, exchange);
+            serveNow(name, key, request, response, callback);
         }
     }
 
@@ -54,16 +53,16 @@ final class TokenKeysHandler implements AutoCloseable {
         }
     }
 
-    private void serveNow(Token name, Key key, Exchange exchange) {
+    private void serveNow(Token name, Key key, Request request, Response response, Callback callback) {
         try {
             Registry.ResolvedToken named = registry.resolve(name);
             String below = key.path().substring(name.directory().path().length());
             Key there = Key.of(named.token().directory().path() + below);
-            handler(named.mayRegister()).serve(there, exchange);
+            handler(named.mayRegister()).serve(there, request, response, callback);
         } catch (RegistryUnavailable e) {
             // Nodes retry after every status 5xx.
             Failure failure = new Failure(ErrorCode.RAFT_INTERNAL, String.valueOf(e.getMessage()), 0);
-            PlainResponse.failure(failure, exchange.response(), exchange.callback());
+            PlainResponse.failure(failure, response, callback);
         }
     }
 
@@ -81,7 +80,6 @@ final class TokenKeysHandler implements AutoCloseable {
     }
 
     private KeysHandler keysHandler(Keyspace keyspace) {
-        return new KeysHandler(
-                keyspace, backend.clusterId(), backend::status, settings, usage, new CompositeMeterRegistry());
+        return new KeysHandler(keyspace, backend.clusterId(), backend::status, settings, new CompositeMeterRegistry());
     }
 }

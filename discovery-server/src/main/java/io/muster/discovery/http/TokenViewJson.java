@@ -1,33 +1,23 @@
 package io.muster.discovery.http;
 
 import io.muster.discovery.edge.Invitation;
-import io.muster.discovery.registry.Administration;
 import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.wire.JsonWriter;
 
 /// A [TokenView] as JSON. Times have the format of RFC 3339, and unknown members are omitted.
-final class TokenViewJson {
+public final class TokenViewJson {
     private TokenViewJson() {}
 
     /// One object, without a newline.
-    static ViewSender.View of(TokenView view) {
-        return new ViewSender.View(view.bytes(), json -> write(json, view));
+    public static byte[] write(TokenView view) {
+        JsonWriter json = new JsonWriter();
+        write(json, view);
+        return json.toByteArray();
     }
 
     /// With how nodes join, for as long as members are missing.
-    static ViewSender.View of(TokenView view, Invitation join) {
-        return new ViewSender.View(view.bytes(), json -> write(json, view, join));
-    }
-
-    static ViewSender.View of(Administration.Listing listing) {
-        return new ViewSender.View(listing.bytes(), json -> {
-            json.open().member("tokens", listing.tokens(), TokenViewJson::write);
-            listing.next().ifPresent(next -> json.member("next", next.name()));
-            json.close();
-        });
-    }
-
-    private static void write(JsonWriter json, TokenView view, Invitation join) {
+    static byte[] write(TokenView view, Invitation join) {
+        JsonWriter json = new JsonWriter();
         begin(json, view);
         if (view.state() instanceof TokenView.Waiting) {
             json.member("join").open().member("url", join.url());
@@ -36,10 +26,10 @@ final class TokenViewJson {
             }
             json.close();
         }
-        json.close();
+        return json.close().toByteArray();
     }
 
-    private static void write(JsonWriter json, TokenView view) {
+    static void write(JsonWriter json, TokenView view) {
         begin(json, view);
         json.close();
     }

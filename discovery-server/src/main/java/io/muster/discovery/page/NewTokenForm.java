@@ -5,19 +5,15 @@ import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.api.Form;
-import io.muster.keyspace.server.page.Excerpt;
-import io.muster.keyspace.server.page.PageSender;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.FormBody;
-import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.keyspace.server.page.HtmlResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.FormFields;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,36 +23,31 @@ import org.slf4j.LoggerFactory;
 /// @param metrics counts the answers
 public record NewTokenForm(Registry registry, boolean permissive, Metrics metrics) {
     private static final Logger LOG = LoggerFactory.getLogger(NewTokenForm.class);
-    private static final int SHOWN_CHARS_MAX = 100;
+    private static final int FIELDS_MAX = 20;
+    private static final int BYTES_MAX = 4 << 10;
 
-    /// Waits for the registry.
-    void answer(Exchange exchange, PageRenderer pages, PageSender sender, String base) throws RegistryUnavailable {
-        Request request = exchange.request();
-        Response response = exchange.response();
-        Callback callback = exchange.callback();
+    /// Waits for the form, and for the registry.
+    void answer(Request request, PageRenderer pages, String base, Response response, Callback callback)
+            throws RegistryUnavailable {
         Request.addCompletionListener(request, _ -> metrics.countNew(response.getStatus(), request.getMethod()));
-        Form fields = Form.of(
-                FormBody.of(request.getHeaders().get(HttpHeader.CONTENT_TYPE), exchange.body()),
-                RequestTarget.of(request).query(),
-                Dialect.V3_4);
-        String size = fields.value("size");
+        Fields fields = fields(request);
+        String size = Optional.ofNullable(fields.getValue("size")).orElse("");
         ClusterSize parsed;
         try {
             parsed = ClusterSize.parse(size, permissive);
         } catch (ClusterSize.Refused refused) {
-            String shown = Excerpt.of(size, SHOWN_CHARS_MAX);
-            String error = "“" + shown + "” is not a valid cluster size. Enter 1 to 100.";
-            sender.send(pages.home(base, shown, error), response, callback);
+            String text = pages.home(base, size, "“" + size + "” is not a valid cluster size. Enter 1 to 100.");
+            HtmlResponse.answer(400, text, response, callback);
             return;
         }
-        Registry.IssuedToken given = made(parsed, fields.value("secret").equals("true"));
+        Registry.IssuedToken given = made(parsed, "true".equals(fields.getValue("secret")));
         LOG.info(
                 "New cluster created {} size={}",
                 given.readOnly().orElse(given.token()).brief(),
                 parsed);
         Optional<Token> shown = given.readOnly();
         if (shown.isPresent()) {
-            sender.send(pages.made(given, shown.get(), base), response, callback);
+            HtmlResponse.answer(200, pages.made(given, shown.get(), base), response, callback);
             return;
         }
         // Reloading the page must not create another token.
@@ -64,6 +55,21 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
         response.getHeaders().put(HttpHeader.LOCATION, "/" + given.token());
         response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
         response.write(true, null, callback);
+    }
+
+    private static Fields fields(Request request) {
+        Fields fields = new Fields(true);
+        try {
+            if (request.getMethod().equals("POST")) {
+                fields.addAll(FormFields.getFields(request, FIELDS_MAX, BYTES_MAX));
+            }
+            if (fields.getValue("size") == null) {
+                fields.addAll(Request.extractQueryParameters(request));
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("a form that cannot be read counts as empty", e);
+        }
+        return fields;
     }
 
     private Registry.IssuedToken made(ClusterSize size, boolean secret) throws RegistryUnavailable {

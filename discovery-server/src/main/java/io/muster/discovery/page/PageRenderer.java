@@ -6,13 +6,12 @@ import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.Token;
 import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.server.page.Assets;
-import io.muster.keyspace.server.page.Page;
 import io.muster.keyspace.server.page.PageTemplates;
 import io.muster.keyspace.server.page.PageUpdate;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The templates and models of all pages.
+/// The renderer of all pages.
 public final class PageRenderer {
     private final Assets assets = new Assets();
     private final Templates templates = Templates.load();
@@ -41,11 +40,10 @@ public final class PageRenderer {
     ///
     /// @param size the content of the form
     /// @param error the form's error; empty for none
-    Page home(String base, String size, String error) {
-        return new Page(
-                error.isEmpty() ? 200 : 400,
-                templates.home(),
-                Map.of(
+    String home(String base, String size, String error) {
+        return templates
+                .home()
+                .execute(Map.of(
                         "assets",
                         assets,
                         "title",
@@ -58,22 +56,22 @@ public final class PageRenderer {
                         error.isEmpty() ? false : error));
     }
 
-    Page token(TokenPage page) {
-        return new Page(200, templates.token(), page);
+    String token(TokenPage page) {
+        return templates.token().execute(page);
     }
 
     /// The changing part of a token's page.
     PageUpdate update(TokenPage page) {
-        return new PageUpdate(page.title(), page.announcement(), templates.live(), page);
+        return new PageUpdate(
+                page.title(), page.announcement(), templates.live().execute(page));
     }
 
     /// The page of a new secret token, which is shown once.
-    Page made(Registry.IssuedToken given, Token shown, String base) {
+    String made(Registry.IssuedToken given, Token shown, String base) {
         Invitation join = new Invitation(base, given.token().toString());
-        return new Page(
-                200,
-                templates.made(),
-                Map.of(
+        return templates
+                .made()
+                .execute(Map.of(
                         "assets",
                         assets,
                         "title",
@@ -88,11 +86,10 @@ public final class PageRenderer {
                         CloudConfigSamples.of(join.url())));
     }
 
-    Page trouble(int status, String headline, String explanation) {
-        return new Page(
-                status,
-                templates.trouble(),
-                Map.of(
+    String trouble(String headline, String explanation) {
+        return templates
+                .trouble()
+                .execute(Map.of(
                         "assets",
                         assets,
                         "title",
@@ -104,9 +101,8 @@ public final class PageRenderer {
     }
 
     /// The page for an unknown token.
-    Page unknown(String token) {
+    String unknown(String token) {
         return trouble(
-                404,
                 "Token not found",
                 "The token " + token + " does not exist or expired long ago. A token has 32 hexadecimal digits:"
                         + " check that the URL is complete.");

@@ -25,7 +25,6 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
 
     private final TokenAccess access;
     private final Stream.Answers<WatchResponse> answers;
-    private final WatchQuota quota;
     private final Executor threads;
     private final Executor events;
 
@@ -36,15 +35,9 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
 
     /// @param threads may block
     /// @param events has a single thread, which sends events
-    WatchStream(
-            TokenAccess access,
-            Stream.Answers<WatchResponse> answers,
-            WatchQuota quota,
-            Executor threads,
-            Executor events) {
+    WatchStream(TokenAccess access, Stream.Answers<WatchResponse> answers, Executor threads, Executor events) {
         this.access = access;
         this.answers = answers;
-        this.quota = quota;
         this.threads = threads;
         this.events = events;
     }
@@ -63,7 +56,6 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
     public synchronized void close() {
         closed = true;
         watches.values().forEach(KeyWatch::close);
-        watches.keySet().forEach(quota::release);
         watches.clear();
     }
 
@@ -77,14 +69,14 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
     @Override
     public synchronized void ended(KeyWatch watch, String reason) {
         if (watches.get(watch.id()) == watch) {
-            abort(reason);
+            cancel(watch.id(), reason);
         }
     }
 
     private void carryOut(WatchRequest request) {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
-            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId(), "");
             case PROGRESS_REQUEST -> tellProgress();
             case REQUESTUNION_NOT_SET -> {}
         }
@@ -100,7 +92,7 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
         try {
             token = access.resolve(name.get());
         } catch (RegistryUnavailable e) {
-            abort(String.valueOf(e.getMessage()));
+            refuse(request, String.valueOf(e.getMessage()));
             return;
         }
         KeyWatch watch;
@@ -123,16 +115,6 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
                 refuse(request, "a call has " + WATCHES_MAX + " watches at most; cancel some, or call again");
                 return;
             }
-            Optional<String> excess = quota.acquire(id, request);
-            if (excess.isPresent()) {
-                // etcd's discovery has one watch per call. Other clients keep the watches that they have.
-                if (watches.isEmpty()) {
-                    abort(excess.get());
-                } else {
-                    refuse(request, excess.get());
-                }
-                return;
-            }
             long index = access.keyspace(token).index();
             watch = new KeyWatch(access.keyspace(token), token, request, id, index, this, threads, events);
             watches.put(id, watch);
@@ -151,18 +133,14 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
                 .build());
     }
 
-    // For temporary failures. etcd's discovery would replace a cancelled watch at once, and for ever.
-    private synchronized void abort(String reason) {
-        close();
-        answers.abort(reason);
-    }
-
-    private synchronized void cancel(long id) {
+    private synchronized void cancel(long id, String reason) {
         KeyWatch watch = watches.remove(id);
         if (watch != null) {
             watch.close();
-            quota.release(id);
-            answers.send(answer(id, watch.seen()).setCanceled(true).build());
+            answers.send(answer(id, watch.seen())
+                    .setCanceled(true)
+                    .setCancelReason(reason)
+                    .build());
         }
     }
 

@@ -38,16 +38,16 @@ public final class AccessAnswerJson {
         return line(json);
     }
 
-    /// All users, each with its existing roles. Written piece by piece, because each user repeats its roles.
-    public static void users(Access access, ByteSink to) {
+    /// All users, each with its existing roles.
+    public static byte[] users(Access access) {
         List<User> users = access.listedUsers();
-        JsonWriter json = new JsonWriter(to).open();
+        JsonWriter json = new JsonWriter().open();
         if (users.isEmpty()) {
             json.member("users").raw("null");
         } else {
             json.member("users", users, (out, user) -> write(out, user, held(access, user)));
         }
-        json.close().raw("\n").drainTo(to);
+        return line(json.close());
     }
 
     public static byte[] role(Role role) {
@@ -57,13 +57,11 @@ public final class AccessAnswerJson {
     }
 
     /// All roles.
-    public static void roles(Access access, ByteSink to) {
-        new JsonWriter(to)
+    public static byte[] roles(Access access) {
+        return line(new JsonWriter()
                 .open()
                 .member("roles", access.listedRoles(), AccessAnswerJson::write)
-                .close()
-                .raw("\n")
-                .drainTo(to);
+                .close());
     }
 
     private static List<Role> held(Access access, User user) {

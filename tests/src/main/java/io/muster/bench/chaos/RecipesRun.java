@@ -91,10 +91,9 @@ final class RecipesRun {
         EtcdctlCalls etcdctl = calls(0);
         Eventually.await("the queue to be empty", ChaosCluster.RECOVERY_LIMIT, () -> {
             List<String> left = new ArrayList<>();
-            // A failed push leaves a directory for a while.
-            return etcdctl.run(left::add, List.of("ls", "-p", "--quorum", "/queues/" + QueueUser.QUEUE))
+            return etcdctl.run(left::add, List.of("ls", "--quorum", "/queues/" + QueueUser.QUEUE))
                             .succeeded()
-                    && left.stream().allMatch(key -> key.endsWith("/"));
+                    && left.isEmpty();
         });
         queue.judge();
     }

@@ -100,19 +100,10 @@ final class FanoutLane implements AutoCloseable {
             delivery.watch().finish();
             return;
         }
-        WatchResponse watch = delivery.watch();
-        if (!watch.needsRelay(event) && watch.hasRoomFor(line(event))) {
-            watch.send(encoded);
-        } else {
-            watch.relay(event, dialect);
-        }
-    }
-
-    private byte[] line(Event event) {
         if (!isEncoded(event)) {
             encoded = dialect.body(event);
             encodedEvent = event;
         }
-        return encoded;
+        delivery.watch().send(encoded);
     }
 }

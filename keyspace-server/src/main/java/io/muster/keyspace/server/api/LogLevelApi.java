@@ -3,8 +3,6 @@ package io.muster.keyspace.server.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
 import io.muster.keyspace.server.process.LogLevel;
 import io.muster.keyspace.server.web.Routes;
 import java.io.IOException;
@@ -12,10 +10,14 @@ import java.util.Optional;
 
 /// The API that changes the log level at run time: `/config/local/log`. Source: `admin_guide.md` of etcd 2.3.
 final class LogLevelApi {
-    private LogLevelApi() {}
+    private final Authenticator authenticator;
 
-    static void addTo(Routes routes) {
-        routes.serve("/config/local/log", "PUT", Audience.ADMIN, Body.JSON, LogLevelApi::change);
+    LogLevelApi(Authenticator authenticator) {
+        this.authenticator = authenticator;
+    }
+
+    void addTo(Routes routes) {
+        routes.serve("/config/local/log", "PUT", authenticator.forRoot(LogLevelApi::change));
     }
 
     private static void change(Context context) {

@@ -2,7 +2,6 @@ package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
-import io.muster.admission.Audience;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.web.Routes;
 import java.lang.management.ManagementFactory;
@@ -18,9 +17,13 @@ import javax.management.ObjectName;
 final class ProfilesApi {
     private static final String PREFIX = "/debug/pprof";
 
-    private ProfilesApi() {}
+    private final Authenticator authenticator;
 
-    static void addTo(Routes routes) {
+    ProfilesApi(Authenticator authenticator) {
+        this.authenticator = authenticator;
+    }
+
+    void addTo(Routes routes) {
         serve(routes, "", ProfilesApi::index);
         serve(routes, "/", ProfilesApi::index);
         serve(routes, "/cmdline", context -> Routes.text(context, 200, String.join("\0", DebugVars.commandLine())));
@@ -31,8 +34,8 @@ final class ProfilesApi {
         serve(routes, "/trace", ProfilesApi::refuse);
     }
 
-    private static void serve(Routes routes, String path, Handler handler) {
-        routes.serve(PREFIX + path, "GET", Audience.ADMIN, handler);
+    private void serve(Routes routes, String path, Handler handler) {
+        routes.serve(PREFIX + path, "GET", authenticator.forRoot(handler));
     }
 
     private static void index(Context context) {

@@ -2,7 +2,6 @@ package io.muster.keyspace.server.console;
 
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.server.page.Excerpt;
 import io.muster.keyspace.store.Survey;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// A key in a list.
 ///
 /// @param id the HTML element's
-/// @param note how many keys a directory has; empty if the visitor may not list it
+/// @param note how many keys a directory has
 /// @param excerpt the beginning of a value
 record KeyRow(
         String id,
@@ -22,7 +21,7 @@ record KeyRow(
     private static final int EXCERPT_MAX = 100;
 
     /// @param listed the directory whose list this is in; the name begins there
-    static KeyRow of(Survey.Row row, Key listed, Visitor visitor) {
+    static KeyRow of(Survey.Row row, Key listed) {
         Node node = row.node();
         Key key = node.key();
         String address = KeyLink.address(key);
@@ -31,7 +30,7 @@ record KeyRow(
                 "key" + address.substring(KeyLink.PREFIX.length()),
                 new KeyLink(KeyLink.shown(key.path().substring(start)), address),
                 node.dir(),
-                node.dir() && visitor.mayRead(key, false) ? count(row.size(), "key") : "",
+                count(row.size(), "key"),
                 node.value() == null ? "" : excerpt(node.value()),
                 Expiry.of(node));
     }
@@ -42,6 +41,6 @@ record KeyRow(
 
     /// The beginning of a value, on one line.
     static String excerpt(String value) {
-        return Excerpt.of(value, EXCERPT_MAX).replaceAll("\\s+", " ").strip();
+        return KeyLink.begin(value, EXCERPT_MAX).replaceAll("\\s+", " ").strip();
     }
 }

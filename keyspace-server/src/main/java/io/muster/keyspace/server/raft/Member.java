@@ -277,11 +277,6 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
-    public Duration engineStall() {
-        return engine.watchdog().stall();
-    }
-
-    @Override
     public Outcome look(Key key) {
         return store.look(key);
     }
@@ -392,9 +387,10 @@ public final class Member implements MemberView, AutoCloseable {
 
     private void rememberMembers() {
         List<MemberInfo> members = known.members();
-        if (members.stream().anyMatch(member -> member.id() == id()) && !members.equals(remembered)) {
+        boolean complete = members.stream().anyMatch(member -> member.id() == id());
+        if (complete && !members.equals(remembered)) {
             remembered = members;
-            engine.watchdog().excuse(() -> storage.remember(members));
+            storage.remember(members);
         }
     }
 }

@@ -1,40 +1,57 @@
 package io.muster.keyspace.server.web;
 
-import io.muster.admission.Reservation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.Request;
-import org.jspecify.annotations.Nullable;
+import org.eclipse.jetty.server.Response;
 
 /// The reader of a request's body as it arrives. It needs no thread, and has a limit of its own and one for
 /// all bodies together.
 public final class RequestBody implements Runnable {
-    static final int SMALL_BYTES = 8 << 10;
+    /// The reason why a body was not read completely.
+    public enum Fault {
+        /// It exceeds the limit of one request.
+        TOO_LARGE,
+        /// There is no room for it next to the bodies of other requests.
+        NO_ROOM,
+        /// The client disconnected or broke the protocol.
+        BROKEN
+    }
+
+    /// The receiver of the outcome. Exactly one of its methods is called, once.
+    public interface Reader {
+        void onBody(byte[] body);
+
+        /// Answers the request; the connection is then closed.
+        void onFault(Fault fault);
+    }
+
+    private static final int SMALL_BYTES = 8 << 10;
     private static final int TURN_BYTES = 32 << 10;
 
-    private final Exchange exchange;
     private final Request request;
+    private final Response response;
     private final int maxBytes;
     private final PortUsage usage;
-    private final boolean keep;
-    private final @Nullable Reservation taken;
+    private final Reader reader;
+    private final AtomicLong taken = new AtomicLong();
+    private final boolean counted;
     private final Bytes bytes;
-    private long received;
 
-    private RequestBody(Exchange exchange, boolean keep) {
-        this.exchange = exchange;
-        this.request = exchange.request();
-        this.maxBytes = exchange.route().body().maxBytes();
-        this.usage = exchange.usage();
-        this.keep = keep;
+    private RequestBody(Request request, Response response, int maxBytes, PortUsage usage, Reader reader) {
+        this.request = request;
+        this.response = response;
+        this.maxBytes = maxBytes;
+        this.usage = usage;
+        this.reader = reader;
         // Small bodies are limited by the number of connections.
-        boolean counted = keep && (request.getLength() < 0 || request.getLength() > SMALL_BYTES);
-        this.taken = counted ? usage.bodyBytes.reserve() : null;
+        this.counted = request.getLength() < 0 || request.getLength() > SMALL_BYTES;
         this.bytes = new Bytes(request.getComponents().getByteBufferPool());
     }
 
@@ -43,18 +60,15 @@ public final class RequestBody implements Runnable {
     }
 
     /// Starts to read. The body's size counts until the request is answered.
-    ///
-    /// @param keep false to discard the bytes
-    static void read(Exchange exchange, boolean keep) {
-        RequestBody body = new RequestBody(exchange, keep);
-        if (body.request.getLength() > body.maxBytes) {
-            body.usage.bodyWasTooLarge();
-            body.giveUp(Rejection.TOO_LARGE);
+    public static void read(Request request, Response response, int maxBytes, PortUsage usage, Reader reader) {
+        RequestBody body = new RequestBody(request, response, maxBytes, usage, reader);
+        if (request.getLength() > maxBytes) {
+            usage.bodyWasTooLarge();
+            body.giveUp(Fault.TOO_LARGE);
             return;
         }
-        Reservation taken = body.taken;
-        if (taken != null) {
-            Request.addCompletionListener(body.request, _ -> taken.close());
+        if (body.counted) {
+            Request.addCompletionListener(request, _ -> usage.bodyBytes.leave(body.taken.getAndSet(0)));
         }
         body.run();
     }
@@ -63,31 +77,31 @@ public final class RequestBody implements Runnable {
     /// this reads, other clients of the same thread get a turn after a while.
     @Override
     public void run() {
-        long turn = received;
-        while (received - turn < TURN_BYTES) {
+        int turn = bytes.size();
+        while (bytes.size() - turn < TURN_BYTES) {
             Content.Chunk chunk = request.read();
             if (chunk == null) {
                 request.demand(this);
                 return;
             }
             if (Content.Chunk.isFailure(chunk)) {
-                giveUp(Rejection.BROKEN);
+                giveUp(Fault.BROKEN);
                 return;
             }
             boolean room = take(chunk.getByteBuffer());
             boolean last = chunk.isLast();
             chunk.release();
             if (!room) {
-                giveUp(Rejection.NO_ROOM);
+                giveUp(Fault.NO_ROOM);
                 return;
             }
-            if (received > maxBytes) {
+            if (bytes.size() > maxBytes) {
                 usage.bodyWasTooLarge();
-                giveUp(Rejection.TOO_LARGE);
+                giveUp(Fault.TOO_LARGE);
                 return;
             }
             if (last) {
-                exchange.bodyArrived(bytes.take());
+                reader.onBody(bytes.take());
                 return;
             }
         }
@@ -95,22 +109,20 @@ public final class RequestBody implements Runnable {
     }
 
     // Unread bytes would be taken for the next request.
-    private void giveUp(Rejection rejection) {
+    private void giveUp(Fault fault) {
         bytes.close();
-        exchange.response().getHeaders().put(HttpHeader.CONNECTION, "close");
-        exchange.reject(rejection);
+        response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        reader.onFault(fault);
     }
 
     private boolean take(ByteBuffer buffer) {
-        // A chunked body may turn out to be small.
-        long counted = received > SMALL_BYTES ? received : 0;
-        received += buffer.remaining();
-        if (taken != null && received > SMALL_BYTES && !taken.grow(received - counted)) {
-            return false;
+        if (counted) {
+            if (!usage.bodyBytes.enter(buffer.remaining())) {
+                return false;
+            }
+            taken.addAndGet(buffer.remaining());
         }
-        if (keep) {
-            bytes.add(buffer);
-        }
+        bytes.add(buffer);
         return true;
     }
 
@@ -126,6 +138,10 @@ public final class RequestBody implements Runnable {
 
         Bytes(ByteBufferPool pool) {
             this.pool = pool;
+        }
+
+        int size() {
+            return size;
         }
 
         void add(ByteBuffer part) {

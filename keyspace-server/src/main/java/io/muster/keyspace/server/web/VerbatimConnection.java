@@ -40,18 +40,17 @@ final class VerbatimConnection extends HttpConnection {
     private String host = "";
     private @Nullable HttpField hostField;
 
-    private final PortUsage usage;
-
-    private final HeadMemory head;
+    private final @Nullable PortUsage usage;
 
     // Written when the connection is opened, before anything is read.
     private Place place = Place.NONE;
 
-    /// @param usage the usage of the port, which this connection counts towards
-    VerbatimConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint, PortUsage usage) {
+    /// @param usage the usage of the port, which this connection counts towards; null when the port has no
+    ///     limits
+    VerbatimConnection(
+            HttpConfiguration configuration, Connector connector, EndPoint endPoint, @Nullable PortUsage usage) {
         super(configuration, connector, endPoint);
         this.usage = usage;
-        this.head = new HeadMemory(usage.headBytes, usage.connections.used());
     }
 
     /// The HTTP connection on an end point, with or without TLS; null when there is none yet.
@@ -80,14 +79,16 @@ final class VerbatimConnection extends HttpConnection {
 
     @Override
     public void onOpen() {
-        if (usage.connections.enter()) {
-            place = Place.TAKEN;
-        } else if (usage.beginSurplus()) {
-            place = Place.SURPLUS;
-            getEndPoint().setIdleTimeout(SURPLUS_IDLE_MAX.toMillis());
-        } else {
-            getEndPoint().close();
-            return;
+        if (usage != null) {
+            if (usage.connections.enter()) {
+                place = Place.TAKEN;
+            } else if (usage.beginSurplus()) {
+                place = Place.SURPLUS;
+                getEndPoint().setIdleTimeout(SURPLUS_IDLE_MAX.toMillis());
+            } else {
+                getEndPoint().close();
+                return;
+            }
         }
         super.onOpen();
     }
@@ -95,31 +96,22 @@ final class VerbatimConnection extends HttpConnection {
     @Override
     public void onClose(@Nullable Throwable cause) {
         super.onClose(cause);
-        switch (place) {
-            case NONE -> {}
-            case TAKEN -> usage.connections.leave();
-            case SURPLUS -> usage.endSurplus();
-        }
-        place = Place.NONE;
-        head.close();
-    }
-
-    @Override
-    public void onFillable() {
-        super.onFillable();
-        // A line that is still incomplete.
-        if (getParser().inHeaderState() && !head.covers(getParser().getHeaderLength())) {
-            getEndPoint().close();
+        if (usage != null) {
+            switch (place) {
+                case NONE -> {}
+                case TAKEN -> usage.connections.leave();
+                case SURPLUS -> usage.endSurplus();
+            }
+            place = Place.NONE;
         }
     }
 
     /// Lets another connection with the same client count instead of this one.
     void passPlaceTo(Connection next) {
-        if (place != Place.NONE) {
+        if (usage != null && place != Place.NONE) {
             usage.passPlaceTo(next, place == Place.SURPLUS);
             place = Place.NONE;
         }
-        head.close();
     }
 
     String target() {
@@ -129,7 +121,6 @@ final class VerbatimConnection extends HttpConnection {
     @Override
     protected HttpStreamOverHTTP1 newHttpStream(String method, String uri, HttpVersion version) {
         target = uri;
-        head.begin(uri);
         // Jetty treats CONNECT as a request for a tunnel. Here it is one of the rejected methods.
         boolean tunnel = HttpMethod.CONNECT.is(method);
         return new Lenient(tunnel ? "TUNNEL" : method, tunnel ? HARMLESS : acceptable(method, uri), version);
@@ -161,10 +152,10 @@ final class VerbatimConnection extends HttpConnection {
 
     /// The factory of these connections.
     static final class Factory extends HttpConnectionFactory {
-        private final PortUsage usage;
+        private final @Nullable PortUsage usage;
 
-        /// @param usage the usage of the port
-        Factory(HttpConfiguration configuration, PortUsage usage) {
+        /// @param usage the usage of the port; null when the port has no limits
+        Factory(HttpConfiguration configuration, @Nullable PortUsage usage) {
             super(configuration);
             this.usage = usage;
         }
@@ -188,21 +179,7 @@ final class VerbatimConnection extends HttpConnection {
         }
 
         @Override
-        public Runnable headerComplete() {
-            requireRoom();
-            return super.headerComplete();
-        }
-
-        private void requireRoom() {
-            if (!head.covers(getParser().getHeaderLength())) {
-                throw new HttpException.RuntimeException(503, usage.headBytes.refusal());
-            }
-        }
-
-        @Override
         public void parsedHeader(HttpField field) {
-            head.addField();
-            requireRoom();
             if (field.getHeader() != HttpHeader.HOST) {
                 super.parsedHeader(field);
                 return;

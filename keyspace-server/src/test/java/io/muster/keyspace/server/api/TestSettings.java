@@ -18,8 +18,7 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages(),
-                true);
+                DEFAULT.pages());
     }
 
     static ClientSettings withMaxRequestBytes(int bytes) {
@@ -31,8 +30,7 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages(),
-                true);
+                DEFAULT.pages());
     }
 
     static ClientSettings withCorsOrigins(List<String> origins) {
@@ -44,8 +42,7 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages(),
-                true);
+                DEFAULT.pages());
     }
 
     static ClientSettings within(ClientLimits limits) {
@@ -57,8 +54,7 @@ final class TestSettings {
                 limits,
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages(),
-                true);
+                DEFAULT.pages());
     }
 
     static ClientSettings withProfiles() {
@@ -70,8 +66,7 @@ final class TestSettings {
                 DEFAULT.limits(),
                 true,
                 DEFAULT.fleetLock(),
-                DEFAULT.pages(),
-                true);
+                DEFAULT.pages());
     }
 
     static ClientSettings withFleetLock() {
@@ -83,8 +78,7 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 true,
-                DEFAULT.pages(),
-                true);
+                DEFAULT.pages());
     }
 
     static ClientSettings withoutPages() {
@@ -96,7 +90,6 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                false,
-                true);
+                false);
     }
 }

@@ -213,7 +213,7 @@ class FollowedMemberTest {
     }
 
     private static void prepare(Path dataDir) {
-        Takeover.prepare(new DataSettings(dataDir, null, Retention.DEFAULT, 0), "m", false, _ -> {});
+        Takeover.prepare(new DataSettings(dataDir, null, Retention.DEFAULT, 0), "m", false);
     }
 
     private static StoreImage stored(Path dataDir) {

@@ -11,7 +11,6 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.TestNames;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.v04.MachinePeerApi;
-import io.muster.keyspace.server.web.ClientLimits;
 import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -271,8 +270,7 @@ class PeerLinksTest {
                 new PeerPort(
                         List.of(new PeerPort.Listen(address(member), null)),
                         null,
-                        cluster -> new MachinePeerApi(cluster, true),
-                        ClientLimits.DEFAULT.patience()),
+                        cluster -> new MachinePeerApi(cluster, true)),
                 roll,
                 Duration.ofSeconds(1));
         return new SocketLinks(

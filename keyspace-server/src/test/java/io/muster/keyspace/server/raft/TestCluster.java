@@ -346,11 +346,10 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Machine machine(long id) {
-        Disk disk = disks.apply(id);
         return new Machine(
                 Scheduler.SYSTEM,
-                (dataDir, walDir, wanted) -> DataDir.open(dataDir, walDir, wanted, disk),
-                new FaultyDisk(disk, disk(id)),
+                DataDir::open,
+                new FaultyDisk(disks.apply(id), disk(id)),
                 new SegmentSizes(1 << 16, 1 << 18),
                 EngineSizes.ofProcess(),
                 heap(id),

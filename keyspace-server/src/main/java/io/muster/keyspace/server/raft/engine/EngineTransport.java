@@ -1,7 +1,6 @@
 package io.muster.keyspace.server.raft.engine;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
@@ -23,7 +22,6 @@ final class EngineTransport implements Transport {
     private final Outbox outbox;
     private final AppendMeter appends;
     private final GrantedVote vote;
-    private final EngineWatchdog watchdog;
     private final BooleanSupplier mayStand;
     private final UnaryOperator<RaftMessage> limited;
 
@@ -33,7 +31,6 @@ final class EngineTransport implements Transport {
             Outbox outbox,
             AppendMeter appends,
             GrantedVote vote,
-            EngineWatchdog watchdog,
             BooleanSupplier mayStand,
             UnaryOperator<RaftMessage> limited) {
         this.mayStand = mayStand;
@@ -41,7 +38,6 @@ final class EngineTransport implements Transport {
         this.outbox = outbox;
         this.appends = appends;
         this.vote = vote;
-        this.watchdog = watchdog;
     }
 
     @Override
@@ -57,15 +53,6 @@ final class EngineTransport implements Transport {
         if (vote.holdsBack(to, message) || (asksForVote && !mayStand.getAsBoolean())) {
             return;
         }
-        if (message instanceof InstallSnapshotRequest) {
-            // Encoding it reads the snapshot's file.
-            watchdog.excuse(() -> write(to, message));
-        } else {
-            write(to, message);
-        }
-    }
-
-    private void write(long to, RaftMessage message) {
         try {
             ByteBuffer frame = MessageWriter.encode(message);
             if (frame != null) {

@@ -37,16 +37,9 @@ final class SlowDiskHeartbeat implements AutoCloseable {
                 scheduler.newLoop("raft-heartbeat", fault -> LOG.error("the heartbeats of a slow disk ended", fault));
     }
 
-    /// @param watchdog checked at each heartbeat, because this thread runs while the engine's hangs
-    void start(EngineWatchdog watchdog) {
-        Duration interval = Duration.ofNanos(clock.heartbeatNanos());
+    void start() {
         loop.start();
-        loop.repeat(
-                () -> {
-                    tick();
-                    watchdog.check(interval, wait.current().isPositive());
-                },
-                interval);
+        loop.repeat(this::tick, Duration.ofNanos(clock.heartbeatNanos()));
     }
 
     /// Handles a heartbeat from another member. For the engine's thread.
