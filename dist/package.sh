@@ -91,6 +91,7 @@ debian() {
     cp "$here"/package/default/* "$root/etc/default/"
     (cd "$root" && find etc -type f | LC_ALL=C sort | sed 's,^,/,') >"$root/DEBIAN/conffiles"
     cp "$here"/package/debian/* "$root/DEBIAN/"
+    sed -i -e "/^@DEFAULT_ETCD@$/{r $here/package/default/etcd" -e 'd}' "$root/DEBIAN/preinst"
     chmod 755 "$root"/DEBIAN/p*
     control >"$root/DEBIAN/control"
     date_all "$root"

@@ -1,8 +1,8 @@
 # Called by ./muster setup: installs what `./muster test --all`, the benchmarks and `./muster package` need.
 set -eu
 packages="chromium chromium-driver curl dbus-daemon debootstrap docker.io docker-compose etcd-client etcd-discovery
-    etcd-server iproute2 nginx-light openssh-client openssh-server openssl procps python3 python3-etcd python3-idna ruby
-    squashfs-tools strace systemd time vagrant wrk xz-utils"
+    etcd-server iproute2 nginx-light openssh-client openssh-server openssl procps prometheus python3 python3-etcd
+    python3-idna ruby squashfs-tools strace systemd time vagrant wrk xz-utils"
 
 fail() {
     echo "./muster setup: $*" >&2
@@ -14,6 +14,7 @@ is_installed() {
     case $1 in
     docker.io) command -v dockerd >/dev/null && command -v docker >/dev/null && return ;;
     docker-compose) command -v docker-compose >/dev/null && return ;;
+    prometheus) command -v promtool >/dev/null && return ;;
     nginx-light) command -v nginx >/dev/null && return ;;
     esac
     [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]

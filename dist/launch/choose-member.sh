@@ -37,7 +37,8 @@ settings() {
         property Environment
         property EnvironmentFiles | while read -r file _; do grep -sv '^[[:space:]]*[#;]' "$file" || true; done
         property ExecStart | sed 's/.*argv\[\]=[^ ]*//; s/ ; .*//'
-    } | tr -d "\"'" | sed 's/-data-dir  */-data-dir=/; s/ETCD_OPTS=//' | tr ' ' '\n'
+    } | tr -d "\"'" | sed 's/-data-dir  */-data-dir=/; s/-config-file  */-config-file=/; s/ETCD_OPTS=//; s/DAEMON_ARGS=//' |
+        tr ' ' '\n'
 }
 
 is_packaged() { property ExecCondition | grep -q choose-member; }
@@ -60,14 +61,22 @@ is_configured() {
         grep -qiE '^(ETCD_|-)[^=]*(name|dir|urls|addr|discovery|cluster|peers|proxy|config|file)'
 }
 
-data_directory() { settings | sed -nE 's/^(ETCD_DATA_DIR|--?data-dir)=//p' | tail -n 1; }
+# A configuration file replaces all other settings.
+data_directory() {
+    config=$(settings | sed -nE 's/^(ETCD_CONFIG_FILE|--?config-file)=//p' | tail -n 1)
+    if [ -f "$config" ]; then
+        tr -d "\"'\r" <"$config" | sed -nE 's/^([^#]*[^-#])?data-dir *: *([^#,}]*[^#,} ]).*/\2/p' | tail -n 1
+    else
+        settings | sed -nE 's/^(ETCD_DATA_DIR|--?data-dir)=//p' | tail -n 1
+    fi
+}
 
 # Prints when its data directory, or $1, was initialized; fails if it holds no data.
 data_created() {
     directory=${1:-$(data_directory)}
     [ "$directory" != /var/lib/muster-etcd ] || directory="$directory /var/lib/etcd" # see own-data.sh
     for place in $directory; do
-        for part in member/identity identity member/wal proxy standby log; do
+        for part in member/identity identity member/wal muster/member/identity proxy standby log; do
             [ -e "$place/$part" ] || continue
             stat -c %Y "$place/$part"
             return

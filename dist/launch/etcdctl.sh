@@ -1,5 +1,6 @@
 # Sourced after launch.sh by bin/etcdctl, and by the build when it makes the command's archive: what the command runs on.
-jvm_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
+# The stack is for exports and imports of 1,000 levels.
+jvm_options="-Xss8m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData --enable-native-access=ALL-UNNAMED"
 archive=$home/cds/etcdctl.jsa
 
 # A short class path starts faster. Offline commands need every library; the archive still matches, because the longer
@@ -8,7 +9,7 @@ join "$home"/lib/etcdctl-*.jar "$home"/lib/client-*.jar "$home"/lib/common-*.jar
     "$home"/lib/jackson-core-*.jar "$home"/lib/snakeyaml-*.jar "$home"/lib/pcollections-*.jar \
     "$home"/lib/keyspace-server-*.jar "$home"/lib/slf4j-*.jar
 case " $* " in
-*" backup "* | *" snapshot "* | *"-data-dir"*)
+*" backup "* | *" snapshot "* | *"-data-dir"* | *"-snap"*)
     few=$class_path
     join "$home"/lib/*.jar
     class_path=$few$class_path

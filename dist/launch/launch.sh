@@ -10,6 +10,10 @@ if [ ! -x "$java_home/bin/java" ]; then
 fi
 program=${0##*/}
 
+# If standard input or output is closed, a file that Java opens would take its descriptor. Using these still fails.
+{ true 3<&0; } 2>/dev/null || exec 0>/dev/null
+{ true 3>&1; } 2>/dev/null || exec 1</dev/null
+
 # Java decodes arguments by the locale; in the C locale it could not read what is not ASCII.
 case ${LC_ALL:-${LC_CTYPE:-${LANG:-}}} in
 *UTF-8 | *utf8) ;;

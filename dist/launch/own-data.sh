@@ -6,6 +6,14 @@ set -eu
 unit=${1:-etcd.service}
 shared=/var/lib/etcd
 own=/var/lib/muster-etcd
+
+# A command line or a configuration file may name another directory than the variable does.
+elsewhere=${ETCD_CONFIG_FILE:-}
+! systemctl show --property=ExecStart "$unit" | grep -q -e '-data-dir' -e '-config-file' || elsewhere=yes
+if [ -z "$elsewhere" ]; then named=$ETCD_DATA_DIR; else named=; fi
+# A member of an older package, which is moved below.
+[ "$named" != "$own" ] || { [ ! -e "$shared/member/identity" ] && [ ! -e "$shared/identity" ]; } || named=
+ETCD_DATA_DIR=$named /bin/sh "${0%/*}/debian-etcd.sh" prepare
 install -d -m 700 "$own"
 
 # Where older packages kept it, unless the member was told of a place. A file system of its own cannot be moved.
@@ -25,7 +33,13 @@ fi
 [ -e "$shared" ] || [ -L "$shared" ] || ln -s muster-etcd "$shared"
 
 # also when the account was removed and made again
-[ "$(stat -c %U "$own/")" = etcd ] || chown -R etcd:etcd "$own/"
+case $(systemctl show --property=User --value "$unit") in
+etcd | '')
+    for place in "$own/" /var/lib/muster-etcd-debian/; do
+        [ ! -e "$place" ] || [ "$(stat -c %U "$place")" = etcd ] || chown -R etcd:etcd "$place"
+    done
+    ;;
+esac
 
 # Flatcar creates the directory that a drop-in names.
 [ "$unit" != etcd-member.service ] || [ -e "$ETCD_DATA_DIR" ] || install -d -m 700 -o etcd -g etcd "$ETCD_DATA_DIR"

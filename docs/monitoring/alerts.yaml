@@ -1,7 +1,31 @@
-# Prometheus alerting rules. Add this file to rule_files and scrape /metrics of every member and proxy.
+# Prometheus alerting rules. Add this file to rule_files and scrape /metrics of every member and proxy,
+# with one job per cluster.
 groups:
   - name: muster
     rules:
+      # A target is a member or proxy if its job's name says so, or if it served a member's metrics within a day.
+      - alert: MemberDown
+        expr: up{job=~".*(etcd|muster).*"} == 0 or (up == 0 and on (job, instance) last_over_time(etcd_server_has_leader[1d]))
+        # Longer than a reboot.
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been down for 5 minutes"
+          action: "Restart or replace the member before another one fails."
+      - alert: PeerUnreachable
+        expr: count by (job, Remote) (etcd_network_active_peers == 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Member {{ $labels.Remote }} is unreachable from {{ $value }} of its peers"
+          action: "Find it with etcdctl member list. Restart it, or check the network and certificates of its peer port."
+      - alert: ClusterDown
+        expr: max by (job) (up{job=~".*(etcd|muster).*"}) == 0 or (count by (job) (last_over_time(etcd_server_has_leader[1d])) unless on (job) etcd_server_has_leader)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No member of {{ $labels.job }} responds"
+          action: "Start the members, or check the network between them and Prometheus."
       - alert: NoLeader
         expr: etcd_server_has_leader == 0
         for: 30s
@@ -30,16 +54,15 @@ groups:
           summary: "Live data uses more than 70% of the heap on {{ $labels.instance }}"
           action: "Delete keys, or increase the heap of every member with MUSTER_JAVA_OPTS=-Xmx…"
       - alert: WritesUnanswered
-        expr: rate(etcd_server_proposals_failed_total[5m]) > 0
+        expr: rate(etcd_server_proposals_failed_total[2m]) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Writes through {{ $labels.instance }} are timing out"
           action: "Check WAL fsync latency (etcd_disk_wal_fsync_duration_seconds_max) and network latency."
       - alert: MachineDidNotReturn
-        expr: muster_reboot_lock_holders > 0
-        for: 30m
+        expr: max by (job, group) (muster_reboot_lock_holder_age_seconds) > 1800
         labels: {severity: warning}
         annotations:
-          summary: "The reboot lock has been held for 30 minutes, which blocks other reboots"
+          summary: "A machine has held the reboot lock for 30 minutes, which blocks other reboots"
           action: "Find the holder with locksmithctl status. Start that machine, or release its lock slot with locksmithctl unlock ID."

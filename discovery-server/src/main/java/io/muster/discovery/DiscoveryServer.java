@@ -2,7 +2,6 @@ package io.muster.discovery;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
-import io.javalin.http.NotFoundResponse;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.edge.AnsweredCall;
@@ -20,18 +19,24 @@ import io.muster.discovery.edge.RequestLimits;
 import io.muster.discovery.http.Metrics;
 import io.muster.discovery.http.PlainResponse;
 import io.muster.discovery.http.ServiceApi;
+import io.muster.discovery.http.ServiceGatekeeper;
 import io.muster.discovery.http.TokenAdminApi;
 import io.muster.discovery.http.TokenRouter;
+import io.muster.discovery.http.TokenRoutes;
 import io.muster.discovery.http.TokenStatusApi;
+import io.muster.discovery.http.ViewSender;
 import io.muster.discovery.page.NewTokenForm;
 import io.muster.discovery.page.PageHandler;
 import io.muster.discovery.registry.Registry;
+import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.v3.V3Api;
 import io.muster.grpc.GrpcPort;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
 import io.muster.keyspace.server.web.HttpServerSetup;
+import io.muster.keyspace.server.web.Limit;
 import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.server.web.Routes;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -58,11 +63,15 @@ public final class DiscoveryServer implements AutoCloseable {
     // At once on one connection, which several members may share behind a proxy.
     private static final int GRPC_CALLS = 1_000;
 
+    // The part of the heap for open calls and their watches: more than one call for each connection.
+    private static final int GRPC_HEAP_SHARE = 5;
+
     private final Listeners listeners;
     private final Backend backend;
     private final Registry registry;
     private final RegistryMaintenance maintenance;
     private final PageHandler pages;
+    private final TokenRoutes keys;
     private final PortUsage usage;
     private final GracefulShutdown shutdown;
     private final ProxyHeaders proxies;
@@ -85,15 +94,23 @@ public final class DiscoveryServer implements AutoCloseable {
         metrics.show("data-bytes", registry::dataBytes, config.capacity().dataBytes());
         this.usage = PortUsage.ofPort(config.edge().port().ofClients(), metrics.meters());
         PublicUrl urls = new PublicUrl(config.host(), listeners::url);
-        ServiceApi tokens = new ServiceApi(registry, metrics, urls, config.permissive());
         this.pages = new PageHandler(
-                new NewTokenForm(registry, config.permissive(), metrics),
-                registry,
-                urls,
-                new TokenRouter(backend, registry, tokens, metrics));
+                new NewTokenForm(registry, config.permissive(), metrics), registry, urls, usage.responseBytes);
+        this.keys = new TokenRoutes(backend, registry, usage, metrics);
         RequestLimits limits = config.edge().limits();
-        NewTokenLimiter newTokens =
-                new NewTokenLimiter(limits.newTokens(), metrics.meters(), new NewTokenQueue(limits, pages));
+        Routes routes = new Routes("discovery", new ServiceGatekeeper(config.admin()));
+        pages.addTo(routes, limits.body());
+        ViewSender views = new ViewSender(usage.responseBytes);
+        if (config.admin().isPresent()) {
+            new TokenAdminApi(registry, views).addTo(routes, limits.body());
+        }
+        new TokenStatusApi(registry, views, urls, clock).addTo(routes, limits.body());
+        keys.addTo(routes, limits.body());
+        new ServiceApi(registry, metrics, urls, config.permissive()).addTo(routes, limits.body());
+        NewTokenLimiter newTokens = new NewTokenLimiter(
+                limits.newTokens(),
+                metrics.meters(),
+                new NewTokenQueue(limits, new TokenRouter(routes, usage, metrics)));
         RequestLimiter requests = new RequestLimiter(limits, metrics.meters(), newTokens);
         ConnectionLimiter connections = new ConnectionLimiter(usage, config.edge(), metrics.meters(), requests);
         this.shutdown = new GracefulShutdown(metrics.meters(), connections);
@@ -103,10 +120,10 @@ public final class DiscoveryServer implements AutoCloseable {
             metrics.countToken(call.status(), "POST");
             log.accept(call);
         });
-        this.v3 = new V3Api(backend, registry, entrance::countNewToken);
-        this.grpc = new GrpcPort(v3::services, grpcLimits(config.edge()), entrance);
-        this.javalin = Javalin.create(javalinConfig ->
-                configure(javalinConfig, config, tokens, new TokenStatusApi(registry, urls, clock), clock));
+        GrpcPort.Limits grpcLimits = grpcLimits(config.edge(), usage, metrics);
+        this.v3 = new V3Api(backend, registry, entrance::countNewToken, entrance::countWatch, grpcLimits.callBytes());
+        this.grpc = new GrpcPort(v3::services, grpcLimits, entrance);
+        this.javalin = Javalin.create(javalinConfig -> configure(javalinConfig, config, clock));
     }
 
     /// Runs a server until SIGTERM or SIGINT.
@@ -165,6 +182,7 @@ public final class DiscoveryServer implements AutoCloseable {
             interrupted = true;
         }
         javalin.stop();
+        keys.close();
         grpc.close();
         v3.close();
         maintenance.close();
@@ -187,12 +205,22 @@ public final class DiscoveryServer implements AutoCloseable {
         return 0;
     }
 
-    private static GrpcPort.Limits grpcLimits(EdgeConfig edge) {
+    private static GrpcPort.Limits grpcLimits(EdgeConfig edge, PortUsage usage, Metrics metrics) {
+        long callBytes = Runtime.getRuntime().maxMemory() / GRPC_HEAP_SHARE;
         long messageBytes = edge.limits().requestBytes();
         return new GrpcPort.Limits(
                 edge.port().headerBytes(),
                 messageBytes == 0 ? GRPC_MESSAGE_BYTES : (int) Math.min(messageBytes, GRPC_MESSAGE_BYTES),
-                GRPC_CALLS);
+                GRPC_CALLS,
+                new Limit(
+                        "grpc-call-bytes",
+                        "its limit of " + callBytes + " bytes for gRPC calls and watches",
+                        callBytes,
+                        metrics.meters()),
+                usage.bodyBytes,
+                usage.responseBytes,
+                edge.port().patience(),
+                usage::clientWasTooSlow);
     }
 
     // A deployment without limits needs the flags that restore that.
@@ -209,12 +237,7 @@ public final class DiscoveryServer implements AutoCloseable {
                 config.capacity().valueBytes());
     }
 
-    private void configure(
-            JavalinConfig javalin,
-            DiscoveryConfig config,
-            ServiceApi tokens,
-            TokenStatusApi status,
-            InstantSource clock) {
+    private void configure(JavalinConfig javalin, DiscoveryConfig config, InstantSource clock) {
         EdgeConfig edge = config.edge();
         HttpServerSetup.apply(javalin);
         listeners.serve(javalin, usage, grpc::connect);
@@ -223,9 +246,6 @@ public final class DiscoveryServer implements AutoCloseable {
             server.setHandler(shutdown);
             edge.accessLog().writer(System.out::println, clock).ifPresent(server::setRequestLog);
         });
-        tokens.addTo(javalin.routes);
-        status.addTo(javalin.routes);
-        config.admin().ifPresent(admin -> new TokenAdminApi(registry, admin).addTo(javalin.routes));
-        javalin.routes.exception(NotFoundResponse.class, (_, context) -> PlainResponse.notFound(context));
+        javalin.routes.exception(RegistryUnavailable.class, PlainResponse::unavailable);
     }
 }

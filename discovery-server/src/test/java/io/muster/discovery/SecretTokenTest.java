@@ -65,6 +65,30 @@ class SecretTokenTest {
     }
 
     @Test
+    void bootReportDoesNotRevealTheSecretUrl() throws Exception {
+        List<String> paths = twoPaths();
+        service.send("PUT", paths.getFirst() + "/a1", VALUE);
+        service.send("PUT", paths.getFirst() + "/_report/a1", "cannot join at " + paths.getFirst());
+
+        String page = page(paths.getLast());
+        assertTrue(page.contains("cannot join at " + paths.getLast()), page);
+        assertFalse(page.contains(paths.getFirst()), page);
+    }
+
+    @Test
+    void pageShortensReportsWhenThereAreMany() throws Exception {
+        String token = service.newToken(20).replaceAll(".*/", "/");
+        for (int i = 1; i <= 20; i++) {
+            service.send("PUT", token + "/a" + i, "value=n" + i + "=http://10.0.0." + i + ":2380");
+            service.send("PUT", token + "/_report/a" + i, "x".repeat(16 << 10));
+        }
+        String page = page(token);
+        assertTrue(page.length() < 20 * (16 << 10), page.length() + " characters");
+        assertTrue(page.contains("http://10.0.0.20:2380"));
+        assertTrue(page.contains("href=\"" + token + "/_status\""));
+    }
+
+    @Test
     void waitIsHeldByEitherUrl() throws Exception {
         List<String> paths = twoPaths();
         try (HeldAnswer node =
@@ -82,6 +106,13 @@ class SecretTokenTest {
     @Test
     void wordThatIsNeitherTrueNorFalseIsRefused() throws Exception {
         assertEquals(400, service.get("/new?size=3&secret=maybe").statusCode());
+    }
+
+    private static String page(String path) throws Exception {
+        return service.send(service.request("GET", path, "")
+                        .header("Accept", "text/html")
+                        .build())
+                .body();
     }
 
     private static List<String> twoPaths() throws Exception {

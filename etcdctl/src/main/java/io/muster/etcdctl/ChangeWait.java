@@ -6,8 +6,8 @@ import io.muster.keyspace.WatchRequest;
 import java.time.Duration;
 
 /// A wait for the next change of a key. It has a limit, for a watch may hang, and who looks again misses nothing.
-record ChangeWait(Cluster cluster, Duration limit, Terminal terminal) {
-    void await(WatchRequest request) throws InterruptedException {
+record ChangeWait(Cluster cluster, Terminal terminal) {
+    void await(WatchRequest request, Duration limit) throws InterruptedException {
         // an interrupt closes the connection of a virtual thread only
         Thread watch = Thread.ofVirtual().start(() -> {
             try {
@@ -24,9 +24,9 @@ record ChangeWait(Cluster cluster, Duration limit, Terminal terminal) {
     }
 
     // So that nobody asks in a loop while there is no member to watch.
-    private void pause() {
+    private static void pause() {
         try {
-            Thread.sleep(limit.dividedBy(10));
+            Thread.sleep(RetryingClient.PAUSE);
         } catch (InterruptedException e) {
             // nobody waits any more
         }

@@ -35,7 +35,11 @@ final class DataDirCommands {
     ExitCode backUp(DataDirPaths from, DataDirPaths to) throws CommandFailure {
         try {
             Backup backup = Backup.of(from.data(), from.wal(), to.data());
-            begin(NewCluster.alone(backup.member()), to, backup.image());
+            begin(NewCluster.alone(backup), to, backup.image());
+            warnOfV3(backup);
+            backup.closedBecause()
+                    .ifPresent(reason -> terminal.printError(
+                            "Warning: a start on the backup needs --enable-v2=true, because " + reason));
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -69,6 +73,11 @@ final class DataDirCommands {
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
         }
+    }
+
+    /// Reports the v3 data that a copy of the directory lacks.
+    void warnOfV3(Backup backup) {
+        backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
     }
 
     private void begin(NewCluster cluster, DataDirPaths to, StoreImage image) throws IOException {

@@ -5,20 +5,25 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.io.JsonEOFException;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.keyspace.wire.Utf8;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -36,6 +41,12 @@ enum DocumentFormat {
         Object read(String text) {
             JsonFactory factory = JsonFactory.builder()
                     .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                    .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(DEPTH_MAX)
+                            .maxNameLength(Integer.MAX_VALUE)
+                            .maxStringLength(Integer.MAX_VALUE)
+                            .build())
                     .build();
             try (JsonParser json = factory.createParser(text)) {
                 json.nextToken();
@@ -45,17 +56,26 @@ enum DocumentFormat {
                 }
                 return document;
             } catch (JsonProcessingException e) {
-                throw new IllegalArgumentException(
-                        "line " + e.getLocation().getLineNr() + ": " + e.getOriginalMessage(), e);
+                String line =
+                        e.getLocation() == null ? "" : "line " + e.getLocation().getLineNr() + ": ";
+                String cause = e instanceof JsonEOFException
+                        ? "the document ends too early; is the file truncated?"
+                        : e.getOriginalMessage();
+                throw new IllegalArgumentException(line + cause, e);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
         @Override
-        String write(Object document) {
+        String write(Map<?, ?> document) {
             StringWriter text = new StringWriter();
-            try (JsonGenerator json = new JsonFactory().createGenerator(text).useDefaultPrettyPrinter()) {
+            JsonFactory factory = JsonFactory.builder()
+                    .streamWriteConstraints(StreamWriteConstraints.builder()
+                            .maxNestingDepth(DEPTH_MAX)
+                            .build())
+                    .build();
+            try (JsonGenerator json = factory.createGenerator(text).useDefaultPrettyPrinter()) {
                 generate(json, document);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -67,7 +87,10 @@ enum DocumentFormat {
         @Override
         Object read(String text) {
             try {
-                Node root = new Yaml().compose(new StringReader(text));
+                LoaderOptions options = new LoaderOptions();
+                options.setCodePointLimit(Integer.MAX_VALUE);
+                options.setNestingDepthLimit(DEPTH_MAX);
+                Node root = new Yaml(options).compose(new StringReader(text));
                 if (root == null) {
                     throw new IllegalArgumentException("there is nothing in it");
                 }
@@ -78,13 +101,13 @@ enum DocumentFormat {
         }
 
         @Override
-        String write(Object document) {
-            DumperOptions options = new DumperOptions();
-            options.setDefaultFlowStyle(DumperOptions.FlowStyle.BLOCK);
-            options.setSplitLines(false);
-            return new Yaml(options).dump(document);
+        String write(Map<?, ?> document) {
+            return YamlWriter.write(document);
         }
     };
+
+    // A key has at most 1,000 levels; the root and the attributes of an expiring key add some.
+    private static final int DEPTH_MAX = 1_005;
 
     /// Parses a document.
     ///
@@ -92,10 +115,10 @@ enum DocumentFormat {
     abstract Object read(String text);
 
     /// The document as text.
-    abstract String write(Object document);
+    abstract String write(Map<?, ?> document);
 
-    /// The requested format, else that of the file's extension, else JSON.
-    static DocumentFormat of(String asked, String file) throws CommandFailure {
+    /// The requested format, else that of the file's extension, else the fallback.
+    static DocumentFormat of(String asked, String file, DocumentFormat fallback) throws CommandFailure {
         String name = asked.isEmpty() ? file.substring(file.lastIndexOf('.') + 1) : asked;
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "yaml", "yml" -> YAML;
@@ -105,9 +128,25 @@ enum DocumentFormat {
                     throw new CommandFailure(
                             ExitCode.BAD_ARGUMENTS, "no such format: " + asked + "; give json or yaml");
                 }
-                yield JSON;
+                yield fallback;
             }
         };
+    }
+
+    /// The format of a text: YAML if it starts like a block mapping.
+    static DocumentFormat guess(String text) {
+        String start = text.stripLeading();
+        String line = start.lines().findFirst().orElse("");
+        boolean isMapping =
+                line.endsWith(":") || line.contains("\": ") || line.matches("(?s)[^\"].*: .*|(\\? |#|---).*");
+        return isMapping && !start.startsWith("{") ? YAML : JSON;
+    }
+
+    // Earlier versions exported text with control characters as base64.
+    private static String text(ScalarNode scalar) {
+        return scalar.getTag().equals(Tag.BINARY)
+                ? Utf8.decode(Base64.getDecoder().decode(scalar.getValue().replaceAll("\\s", "")))
+                : scalar.getValue();
     }
 
     private static Object value(JsonParser json) throws IOException {
@@ -153,7 +192,7 @@ enum DocumentFormat {
             throw fault(node.getStartMark(), "aliases are not understood; write it out");
         }
         if (node instanceof ScalarNode scalar && !scalar.getTag().equals(Tag.NULL)) {
-            return scalar.getValue();
+            return text(scalar);
         }
         if (!(node instanceof MappingNode mapping)) {
             throw fault(node.getStartMark(), "neither a text nor a mapping; write '' for an empty text");
@@ -163,7 +202,7 @@ enum DocumentFormat {
             if (!(member.getKeyNode() instanceof ScalarNode name)) {
                 throw fault(member.getKeyNode().getStartMark(), "the name of a key is a text");
             }
-            if (document.put(name.getValue(), value(member.getValueNode(), seen)) != null) {
+            if (document.put(text(name), value(member.getValueNode(), seen)) != null) {
                 throw fault(name.getStartMark(), "'" + name.getValue() + "' is there twice");
             }
         }

@@ -6,6 +6,7 @@ import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
 import io.muster.flags.FlagScanner;
+import io.muster.keyspace.server.process.StandardOutput;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -26,21 +27,25 @@ public final class Etcdctl {
     // The verbs of these groups count their arguments themselves, with the messages of 2.3.8.
     private static final Set<String> SELF_CHECKING = Set.of("member", "user", "role", "auth");
 
+    private final List<String> args;
     private final Map<String, String> env;
     private final Terminal terminal;
+    private final boolean ownsProcess;
 
-    private Etcdctl(Map<String, String> env, Terminal terminal) {
+    private Etcdctl(List<String> args, Map<String, String> env, Terminal terminal, boolean ownsProcess) {
+        this.args = args;
+        this.ownsProcess = ownsProcess;
         this.env = env;
         this.terminal = terminal;
     }
 
     public static void main(String[] args) {
         prepareNumbers();
-        PrintStream out = stream(FileDescriptor.out);
+        StandardOutput output = StandardOutput.install(false);
         PrintStream err = stream(FileDescriptor.err);
-        int code = run(List.of(args), System.getenv(), System.in, out, err);
+        int code = run(List.of(args), System.getenv(), System.in, System.out, err, true);
         // All output is flushed. `exit` would first look for a logger.
-        Runtime.getRuntime().halt(code);
+        Runtime.getRuntime().halt(output.exitCode(code));
     }
 
     // The first JSON parser needs these, and Java takes 20 ms to set them up. Meanwhile, a member can be asked.
@@ -50,18 +55,30 @@ public final class Etcdctl {
         });
     }
 
-    /// Runs one command line.
+    /// Runs one command line inside another program. An interrupt stands for SIGTERM.
     ///
     /// @param args without the program's name
     /// @param env the source of `ETCDCTL_*` variables
     /// @return the exit code
     public static int run(
             List<String> args, Map<String, String> env, InputStream in, PrintStream out, PrintStream err) {
+        return run(args, env, in, out, err, false);
+    }
+
+    private static int run(
+            List<String> args,
+            Map<String, String> env,
+            InputStream in,
+            PrintStream out,
+            PrintStream err,
+            boolean ownsProcess) {
         Terminal terminal = new Terminal(in, out, err, Palette.ofProcess());
         try {
-            return new Etcdctl(env, terminal).perform(args).number();
+            return new Etcdctl(args, env, terminal, ownsProcess).perform().number();
         } catch (CommandFailure e) {
-            terminal.printError(e.lines());
+            if (!e.lines().isEmpty()) {
+                terminal.printError(e.lines());
+            }
             return e.code().number();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -72,8 +89,8 @@ public final class Etcdctl {
         }
     }
 
-    private ExitCode perform(List<String> args) throws CommandFailure, InterruptedException {
-        refuseWhatIsNotUnderstood(args);
+    private ExitCode perform() throws CommandFailure, InterruptedException {
+        refuseWhatIsNotUnderstood();
         if ("3".equals(env.get("ETCDCTL_API"))) {
             return new V3Commands(env, terminal).perform(args);
         }
@@ -81,7 +98,7 @@ public final class Etcdctl {
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
-            return incorrectUsage(e, Help.program(), "-timeout");
+            return isV3() ? new V3Commands(env, terminal).perform(args) : incorrectUsage(e, Help.program(), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
             return show(VERSION);
@@ -92,8 +109,15 @@ public final class Etcdctl {
         }
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
-            default -> verb(line, words, VerbTable.ALL, "");
+            default ->
+                Verb.named(words.getFirst(), VerbTable.ALL) == null && isV3()
+                        ? new V3Commands(env, terminal).perform(args)
+                        : verb(line, words, VerbTable.ALL, "");
         };
+    }
+
+    private boolean isV3() {
+        return !env.containsKey("ETCDCTL_API") && V3Commands.knows(args);
     }
 
     private ExitCode verb(Arguments globals, List<String> words, List<Verb> verbs, String path)
@@ -102,6 +126,12 @@ public final class Etcdctl {
         List<String> rest = words.subList(1, words.size());
         Verb verb = Verb.named(name, verbs);
         if (verb == null) {
+            if (path.isEmpty() && V3Commands.VERBS.contains(name)) {
+                throw new CommandFailure(
+                        ExitCode.BAD_ARGUMENTS,
+                        "Error: " + name
+                                + " is not a v2 command; ETCDCTL_API=3 etcdctl --help lists the supported v3 commands");
+            }
             show("No help topic for '" + name + "'\n");
             // Exit code 0 is that of 2.3.8, but `auth enabel` must not look like a success.
             return path.isEmpty() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
@@ -125,7 +155,9 @@ public final class Etcdctl {
             line = Arguments.ofVerb(flags, rest, operands.programAt());
             operands.refuseUnknownFlags(line);
         } catch (BadFlag e) {
-            return incorrectUsage(e, Help.verb(path, leaf), "-v");
+            return isV3()
+                    ? new V3Commands(env, terminal).perform(args)
+                    : incorrectUsage(e, Help.verb(path, leaf), "-v");
         }
         if (line.isSet(GlobalOptions.HELP)) {
             return show(Help.verb(path, leaf));
@@ -135,10 +167,12 @@ public final class Etcdctl {
         }
         GlobalOptions options = GlobalOptions.read(line.after(globals), env, terminal);
         Subcommand subcommand = leaf.reader().read(line, terminal);
-        if (subcommand instanceof Subcommand.Change) {
+        // A cursor must not advance past events that an unknown format leaves unprinted.
+        if (subcommand instanceof Subcommand.Change
+                || (subcommand instanceof Subcommand.Watch watch && watch.cursor() != null)) {
             Output.requireKnown(options.output());
         }
-        return new Session(options, terminal).perform(subcommand);
+        return new Session(options, terminal, ownsProcess).perform(subcommand);
     }
 
     private ExitCode help(List<String> words) {
@@ -173,7 +207,7 @@ public final class Etcdctl {
         return ExitCode.OK;
     }
 
-    private void refuseWhatIsNotUnderstood(List<String> args) throws CommandFailure {
+    private void refuseWhatIsNotUnderstood() throws CommandFailure {
         if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))
                 && args.stream().anyMatch(arg -> arg.indexOf('\uFFFD') >= 0)) {
             throw new CommandFailure(

@@ -7,16 +7,23 @@ import io.muster.etcdctl.line.Flag;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// The verbs that copy keys between a cluster and a file.
 final class FileVerbs {
     private static final Flag FORMAT = Flag.text("format", "json or yaml (default: from the file extension)");
     private static final Flag TO = Flag.text("to", "write to this file instead of stdout");
+    private static final Flag WITH_HIDDEN =
+            Flag.toggle("with-hidden", "include hidden keys; needs a Muster member and the right to save snapshots");
+    private static final Flag LOSSY = Flag.toggle("lossy", "replace bytes that are not UTF-8 instead of failing");
     private static final Flag DRY_RUN = Flag.toggle("dry-run", "print the changes without applying them");
     private static final Flag SNAP = Flag.text("snap", "import an etcd v2 store dump (JSON) instead");
     private static final Flag HIDDEN = Flag.list("hidden", "with --snap: hidden keys to import, comma-separated");
@@ -28,9 +35,9 @@ final class FileVerbs {
 
     static final Verb EXPORT = new Verb.Leaf(
             "export",
-            "export a directory (default /) recursively as JSON or YAML, without hidden keys",
+            "export a directory (default /) recursively as JSON or YAML",
             "[key]",
-            List.of(FORMAT, TO),
+            List.of(FORMAT, TO, WITH_HIDDEN, LOSSY),
             FileVerbs::export);
     static final Verb IMPORT = new Verb.Leaf(
             "import",
@@ -64,8 +71,15 @@ final class FileVerbs {
     }
 
     private static Subcommand export(Arguments line, Terminal terminal) throws CommandFailure {
+        if (line.isSet(WITH_HIDDEN) && line.isSet(LOSSY)) {
+            throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "export takes either --with-hidden or --lossy");
+        }
         return new Subcommand.Export(
-                keyAt(line, 0), DocumentFormat.of(line.text(FORMAT), line.text(TO)), line.text(TO));
+                keyAt(line, 0),
+                DocumentFormat.of(line.text(FORMAT), line.text(TO), DocumentFormat.JSON),
+                line.text(TO),
+                line.isSet(WITH_HIDDEN),
+                line.isSet(LOSSY));
     }
 
     private static Subcommand load(Arguments line, Terminal terminal) throws CommandFailure {
@@ -75,11 +89,13 @@ final class FileVerbs {
                 throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "import takes one source: --data-dir or --snap");
             }
             Operands.refuseSurplus(line, 1, "import --data-dir");
-            StoredKeys keys =
-                    new DataDirCommands(terminal).read(DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)));
-            return line.isSet(DRY_RUN)
-                    ? new Subcommand.Survey(keys)
-                    : new Subcommand.Import(keyAt(line, 0), keys.subtree(Instant.now()), false);
+            DataDirCommands commands = new DataDirCommands(terminal);
+            StoredKeys keys = commands.read(DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)));
+            if (line.isSet(DRY_RUN)) {
+                return new Subcommand.Survey(keys);
+            }
+            commands.warnOfV3(keys.backup());
+            return new Subcommand.Import(keyAt(line, 0), keys.subtree(Instant.now()), false);
         }
         String snap = line.text(SNAP);
         if (!snap.isEmpty()) {
@@ -97,12 +113,30 @@ final class FileVerbs {
                     ExitCode.BAD_ARGUMENTS,
                     "no file to import: name one of export, - for standard input, or --snap with a store of etcd 0.x");
         }
+        return loadFile(line, terminal);
+    }
+
+    private static Subcommand loadFile(Arguments line, Terminal terminal) throws CommandFailure {
         String file = line.words().getFirst();
-        Key key = keyAt(line, 1);
         try {
-            DocumentFormat format = DocumentFormat.of(line.text(FORMAT), file);
-            String text = file.equals("-") ? terminal.readAll() : Files.readString(Path.of(file));
-            return new Subcommand.Import(key, Subtree.of(format.read(text), key), line.isSet(DRY_RUN));
+            byte[] bytes = file.equals("-") ? terminal.in().readAllBytes() : Files.readAllBytes(Path.of(file));
+            String text = StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+            text = text.startsWith("\uFEFF") ? text.substring(1) : text;
+            Object document = DocumentFormat.of(line.text(FORMAT), file, DocumentFormat.guess(text))
+                    .read(text);
+            Object path = document instanceof Map<?, ?> mapping ? mapping.remove(Subtree.PATH) : null;
+            if (path instanceof Map) {
+                throw new IllegalArgumentException(Subtree.PATH + " must be a key, such as /app");
+            }
+            Key origin = path == null ? Key.ROOT : Key.of(path.toString());
+            Key key = line.words().size() > 1 ? keyAt(line, 1) : origin;
+            return new Subcommand.Import(key, Subtree.of(document, key), line.isSet(DRY_RUN), key.equals(origin));
+        } catch (CharacterCodingException e) {
+            throw new CommandFailure(
+                    ExitCode.BAD_ARGUMENTS, file + ": is not UTF-8; convert it, for example with iconv");
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, "cannot read " + Reason.of(Path.of(file), e));
         } catch (IllegalArgumentException e) {
@@ -112,6 +146,7 @@ final class FileVerbs {
 
     private static Subtree dump(String file, List<Key> hidden) throws CommandFailure {
         try {
+            SnapshotCommands.refuseV3(file);
             return new StoreDump(Instant.now(), hidden).read(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
             throw new CommandFailure(

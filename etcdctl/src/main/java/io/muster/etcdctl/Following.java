@@ -19,6 +19,7 @@ record Following(
     /// Returns when the old member has stopped and its directory is taken over.
     ExitCode run() throws IOException, CommandFailure, InterruptedException {
         OldMember member = OldMember.follow(from.data(), from.wal());
+        warn(member);
         if (server != null) {
             server.checkCluster(member.clusterId());
         }
@@ -39,6 +40,10 @@ record Following(
             }
         } while (!takeOver(member));
         return ExitCode.OK;
+    }
+
+    private void warn(OldMember member) throws IOException {
+        member.warnings().forEach(warning -> terminal.printError("Warning: " + warning));
     }
 
     private static String compare(OldMember member, OldServer server) throws IOException, InterruptedException {
@@ -81,6 +86,7 @@ record Following(
             }
             throw e;
         }
+        warn(member);
         terminal.printLine("took over " + image.root().size() + " keys at index " + image.index()
                 + "; go on with the flags of the old etcd: etcd --data-dir " + from.data()
                 + (from.wal() == null ? "" : " --wal-dir " + from.wal()) + " ...");

@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Flag;
 import io.muster.keyspace.Key;
@@ -12,51 +13,86 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /// `lock` and `elect`: one of several has something, for as long as it lives.
 ///
 /// @param what the user's name for it
 /// @param directory of those who want it
 /// @param value what the others see of this one
+/// @param isValueUnique whether no other process has this value
 /// @param program to run meanwhile; empty to wait for an interrupt
-record HoldVerbs(String what, Key directory, String value, Duration ttl, List<String> program) implements Subcommand {
+/// @param ignoreChildren whether to release when the program exits, whatever it has started
+record HoldVerbs(
+        String what,
+        Key directory,
+        String value,
+        boolean isValueUnique,
+        Duration ttl,
+        WaitLimit limit,
+        List<String> program,
+        boolean ignoreChildren)
+        implements Subcommand {
     private static final int TTL_SECONDS_MIN = 3;
     private static final int TTL_SECONDS_MAX = 86_400;
     static final Flag TTL = Flag.number("ttl", "TTL in seconds of the lock, leadership, claim or registration")
             .withDefault("10");
+    static final Flag NONBLOCK =
+            new Flag(List.of("nonblock", "nb", "n"), Flag.Kind.SWITCH, "", "fail instead of waiting");
+    static final Flag WAIT =
+            new Flag(List.of("wait", "w"), Flag.Kind.SECONDS, "", "fail after waiting this many seconds");
+    static final Flag CONFLICT = Flag.number("conflict-exit-code", "exit code when -n or -w gives up")
+            .withLetter("E")
+            .withDefault("1");
+    static final Flag IGNORE_CHILDREN =
+            Flag.toggle("ignore-children", "release when the program exits, even if processes it started still run");
+    private static final List<Flag> FLAGS = List.of(TTL, NONBLOCK, WAIT, CONFLICT, IGNORE_CHILDREN);
 
     static final Verb LOCK = new Verb.Leaf(
             "lock",
             "acquire a lock and hold it while a program runs; sets ETCD_LOCK_INDEX",
             "<name> [program] [arguments...]",
-            List.of(TTL),
+            FLAGS,
             HoldVerbs::lock);
     static final Verb ELECT = new Verb.Leaf(
             "elect",
             "campaign, then lead while a program runs; without a value, print the leader's value",
             "<election> [value] [program] [arguments...]",
-            List.of(TTL),
+            FLAGS,
             HoldVerbs::elect);
 
     @Override
-    public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
-        return session.hold(this);
+    public ExitCode perform(Session session) throws CommandFailure {
+        return session.recipes().hold(this);
+    }
+
+    @Override
+    public Deadline retryEnd(Duration totalTimeout) {
+        return limit.retryEnd(totalTimeout).earlier(Deadline.in(totalTimeout));
     }
 
     /// `elect` without a value: who leads?
     record Leader(String election, Key directory) implements Subcommand {
         @Override
-        public ExitCode perform(Session session) throws CommandFailure {
-            return session.show(this);
+        public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
+            return session.recipes().show(this);
         }
     }
 
     private static Subcommand lock(Arguments line, Terminal terminal) throws CommandFailure {
         List<String> words = words(line, 1, "give the lock a name");
         String who = "process " + ProcessHandle.current().pid() + " on " + host() + " since "
-                + Instant.now().truncatedTo(ChronoUnit.SECONDS);
+                + Instant.now().truncatedTo(ChronoUnit.SECONDS) + " ("
+                + Long.toHexString(ThreadLocalRandom.current().nextLong()) + ")";
         return new HoldVerbs(
-                "the lock " + words.getFirst(), named("/locks", words.getFirst()), who, ttl(line), program(words, 1));
+                "the lock " + words.getFirst(),
+                named("/locks", words.getFirst()),
+                who,
+                true,
+                ttl(line),
+                WaitLimit.read(line),
+                program(words, 1),
+                line.isSet(IGNORE_CHILDREN));
     }
 
     private static String host() {
@@ -73,7 +109,15 @@ record HoldVerbs(String what, Key directory, String value, Duration ttl, List<St
         if (words.size() == 1) {
             return new Leader(words.getFirst(), directory);
         }
-        return new HoldVerbs("the election " + words.getFirst(), directory, words.get(1), ttl(line), program(words, 2));
+        return new HoldVerbs(
+                "the election " + words.getFirst(),
+                directory,
+                words.get(1),
+                false,
+                ttl(line),
+                WaitLimit.read(line),
+                program(words, 2),
+                line.isSet(IGNORE_CHILDREN));
     }
 
     private static List<String> words(Arguments line, int least, String remedy) throws CommandFailure {

@@ -3,69 +3,126 @@ package io.muster.etcdctl;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
-/// What is done while a [Presence] lasts: a program runs, or this one waits for an interrupt.
-record Holding(Presence presence, Terminal terminal) {
-    /// Runs a program, and ends it before the key can be somebody else's.
+/// What is done while a [Presence] lasts: a program runs, or this one waits for a signal.
+final class Holding {
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private final SignalRelay signals;
+    private final ProcessTree tree;
+    private final boolean ignoreChildren;
+    private final Terminal terminal;
+    private final Semaphore changed = new Semaphore(0);
+    private final Set<Integer> forwarded = new HashSet<>();
+
+    /// @param ignoreChildren whether the key is released when the program exits, whatever it has started
+    Holding(SignalRelay signals, ProcessTree tree, boolean ignoreChildren, Terminal terminal) {
+        this.signals = signals;
+        this.tree = tree;
+        this.ignoreChildren = ignoreChildren;
+        this.terminal = terminal;
+    }
+
+    /// Waits until the program and what it started have exited, and ends them before the key can be somebody else's.
     ///
     /// @param what the user's name for the key
-    ExitCode run(String what, List<String> words, Map<String, String> variables)
-            throws CommandFailure, InterruptedException {
-        Process program = UserProgram.start(words, variables);
-        try {
-            String reason = awaitLoss(program.onExit());
-            if (reason.isEmpty()) {
+    /// @return the program's exit code
+    ExitCode supervise(String what, Presence presence, Process program) throws CommandFailure {
+        var _ = presence.removed().thenRun(changed::release);
+        var _ = program.onExit().thenRun(changed::release);
+        tree.watch(changed::release);
+        boolean running = true;
+        while (true) {
+            if (running && !program.isAlive()) {
+                running = false;
+                endOrphansOfSignal(program);
+            }
+            tree.reap(program);
+            if (!running && (ignoreChildren || tree.remaining(program).isEmpty())) {
                 return new ExitCode(program.exitValue());
             }
-            terminal.printError("lost " + what + ", so the command is ended: " + reason);
-            end(program);
-            return ExitCode.SERVER_ERROR;
-        } finally {
-            end(program);
+            String loss = presence.loss();
+            if (!loss.isEmpty()) {
+                terminal.printError("lost " + what + ", so the command is ended: " + loss);
+                end(presence, program);
+                throw new CommandFailure(ExitCode.SERVER_ERROR, "");
+            }
+            await(presence.untilDoubt(), program);
         }
     }
 
-    /// Waits for an interrupt.
-    ExitCode hold(String what) throws CommandFailure {
+    /// Whether the program was sent a signal, so that its exit code says nothing about its input.
+    boolean wasSignalled() {
+        return !forwarded.isEmpty();
+    }
+
+    /// Whether the program was asked to stop, so that it may have exited with 0 before finishing its work.
+    boolean wasStopped() {
+        return forwarded.contains(SignalRelay.TERM) || forwarded.contains(SignalRelay.INT);
+    }
+
+    /// Waits for a signal.
+    static ExitCode hold(String what, Presence presence) throws CommandFailure {
+        Semaphore removed = new Semaphore(0);
+        var _ = presence.removed().thenRun(removed::release);
         try {
-            throw CommandFailure.error(
-                    ExitCode.SERVER_ERROR, "lost " + what + ": " + awaitLoss(new CompletableFuture<>()));
+            while (presence.loss().isEmpty()) {
+                var _ = removed.tryAcquire(presence.untilDoubt().toNanos(), TimeUnit.NANOSECONDS);
+            }
         } catch (InterruptedException e) {
             return ExitCode.OK;
         }
+        throw CommandFailure.error(ExitCode.SERVER_ERROR, "lost " + what + ": " + presence.loss());
     }
 
-    /// The reason of the loss; empty when the other future completes first.
-    private String awaitLoss(CompletableFuture<?> done) throws InterruptedException {
-        CompletableFuture<Object> either = CompletableFuture.anyOf(done, presence.removed());
-        while (true) {
-            Duration left = presence.untilDoubt();
-            if (!left.isPositive()) {
-                return "no member has renewed it for " + presence.age().toSeconds() + " s";
-            }
-            try {
-                either.get(left.toMillis() + 1, TimeUnit.MILLISECONDS);
-                return done.isDone() ? "" : presence.removed().join();
-            } catch (TimeoutException e) {
-                // it may have been renewed meanwhile
-            } catch (ExecutionException e) {
-                throw new IllegalStateException(e);
-            }
+    private void await(Duration time, Process program) {
+        try {
+            var _ = changed.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS);
+            changed.drainPermits();
+        } catch (InterruptedException e) {
+            signals.drain(signal -> forward(signal, program));
         }
     }
 
-    private void end(Process program) throws InterruptedException {
-        List<ProcessHandle> all = program.descendants().toList();
+    // A shell waits for its current command before it handles a signal, so requests to stop go to all processes.
+    // Other signals, such as SIGHUP for a reload, are meant for the program alone.
+    private void forward(int signal, Process program) {
+        forwarded.add(signal);
+        boolean toAll = signal == SignalRelay.TERM || signal == SignalRelay.INT || !program.isAlive();
+        for (ProcessHandle process : toAll ? tree.remaining(program) : List.of(program.toHandle())) {
+            ProcessTree.signal(process, signal);
+        }
+    }
+
+    // A program that a signal has killed had no chance to stop what it started.
+    private void endOrphansOfSignal(Process program) {
+        int signal = program.exitValue() - 128;
+        if (signal != SignalRelay.TERM && forwarded.contains(signal)) {
+            tree.remaining(program).forEach(ProcessHandle::destroy);
+        }
+    }
+
+    private void end(Presence presence, Process program) {
+        List<ProcessHandle> all = new ArrayList<>(tree.remaining(program));
         all.forEach(ProcessHandle::destroy);
-        program.destroy();
-        program.waitFor(Math.max(0, presence.untilEnd().toMillis()), TimeUnit.MILLISECONDS);
-        all.forEach(ProcessHandle::destroyForcibly);
-        program.destroyForcibly();
+        while (presence.untilEnd().compareTo(POLL) > 0
+                && !tree.remaining(program).isEmpty()) {
+            await(POLL, program);
+            tree.reap(program);
+        }
+        // Repeated, because a process may start another before it is killed.
+        List<ProcessHandle> found = all;
+        do {
+            found.forEach(ProcessHandle::destroyForcibly);
+            found = tree.remaining(program).stream()
+                    .filter(process -> !all.contains(process))
+                    .toList();
+        } while (all.addAll(found));
     }
 }

@@ -21,10 +21,14 @@ record KeysResponse(Event event, long storeIndex) {
         try {
             return EventJson.read(reply.body());
         } catch (MalformedBytesException e) {
+            if (reply.status() == 413) {
+                throw CommandFailure.error(
+                        ExitCode.SERVER_ERROR, "the value is too large for the server; see its --max-request-bytes");
+            }
             throw CommandFailure.error(
                     ExitCode.SERVER_ERROR,
                     "client: HTTP status " + reply.status()
-                            + " without an answer of the v2 API; is the endpoint an etcd server?");
+                            + " without an answer of the v2 API; is the endpoint an etcd server, with --enable-v2=true?");
         }
     }
 

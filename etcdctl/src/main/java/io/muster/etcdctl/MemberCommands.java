@@ -20,10 +20,12 @@ record MemberCommands(AdminClient api, Terminal terminal) {
         for (MemberInfo member : members) {
             String peers = " peerURLs=" + String.join(",", member.peerUrls());
             if (member.name().isEmpty()) {
-                terminal.printLine(member.hexId() + "[unstarted]:" + peers);
+                terminal.out().print(member.hexId() + "[unstarted]:" + peers + "\n");
             } else {
-                terminal.printLine(member.hexId() + ": name=" + member.name() + peers + " clientURLs="
-                        + String.join(",", member.clientUrls()) + " isLeader=" + (member.id() == leader));
+                terminal.out()
+                        .print(member.hexId() + ": name=" + member.name() + peers + " clientURLs="
+                                + String.join(",", member.clientUrls()) + " isLeader=" + (member.id() == leader)
+                                + "\n");
             }
         }
         return ExitCode.OK;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.TlsOptions;
+import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Flag;
 import io.muster.keyspace.Command;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// `register`: keeps the address of a service in the keyspace for as long as the service works.
 ///
 /// @param check a URL or a command for the shell; empty for none
-record RegisterVerb(Key key, String address, String check, Duration ttl) implements Subcommand {
+/// @param limit for the first successful check
+record RegisterVerb(Key key, String address, String check, Duration ttl, WaitLimit limit) implements Subcommand {
     private static final Flag CHECK =
             Flag.text("check", "health check URL or command; registered only while it succeeds");
 
@@ -23,7 +24,7 @@ record RegisterVerb(Key key, String address, String check, Duration ttl) impleme
             "register",
             "register a service address until interrupted",
             "<service> <address>",
-            List.of(CHECK, HoldVerbs.TTL),
+            List.of(CHECK, HoldVerbs.TTL, HoldVerbs.NONBLOCK, HoldVerbs.WAIT, HoldVerbs.CONFLICT),
             RegisterVerb::read);
 
     private static Subcommand read(Arguments line, Terminal terminal) throws CommandFailure {
@@ -31,20 +32,28 @@ record RegisterVerb(Key key, String address, String check, Duration ttl) impleme
         if (words.size() != 2) {
             throw CommandFailure.error(ExitCode.BAD_ARGUMENTS, "name the service, and one address such as 10.0.0.1:80");
         }
+        // A slash, as in a URL, would make the address a directory.
+        String name = words.get(1).replace("/", "%2F");
         return new RegisterVerb(
-                HoldVerbs.named(HoldVerbs.named("/services", words.get(0)).path(), words.get(1)),
+                HoldVerbs.named(HoldVerbs.named("/services", words.get(0)).path(), name),
                 words.get(1),
                 ServiceCheck.refuseMalformed(line.text(CHECK)),
-                HoldVerbs.ttl(line));
+                HoldVerbs.ttl(line),
+                WaitLimit.read(line));
     }
 
     @Override
-    public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
-        return session.register(this);
+    public ExitCode perform(Session session) throws CommandFailure {
+        return session.recipes().register(this);
+    }
+
+    @Override
+    public Deadline retryEnd(Duration totalTimeout) {
+        return limit.retryEnd(totalTimeout).earlier(Deadline.in(totalTimeout));
     }
 
     /// Returns when interrupted.
-    ExitCode run(Cluster cluster, TlsOptions tls, Terminal terminal) throws CommandFailure {
+    ExitCode run(RetryingClient client, TlsOptions tls, Terminal terminal) throws CommandFailure {
         ServiceCheck service = new ServiceCheck(check, ttl.dividedBy(3), tls);
         @Nullable Presence listed = null;
         String last = "";
@@ -58,9 +67,13 @@ record RegisterVerb(Key key, String address, String check, Duration ttl) impleme
                 } else if (fault.isEmpty()
                         && (listed == null || listed.removed().isDone())) {
                     try {
-                        listed = Presence.begin(cluster, new Command.Set(key, false, address, ttl, false), ttl);
+                        RetryingClient writer = wasListed ? client.within(ttl.dividedBy(3)) : client;
+                        listed =
+                                Presence.of(client, writer.send(new Command.Set(key, false, address, ttl, false)), ttl);
                         wasListed = true;
-                        terminal.printLine(key.path());
+                        if (!terminal.printLine(key.path())) {
+                            return ExitCode.BAD_ARGUMENTS;
+                        }
                     } catch (CommandFailure e) {
                         // a service outlives the members' failures
                         if (!wasListed) {
@@ -69,11 +82,14 @@ record RegisterVerb(Key key, String address, String check, Duration ttl) impleme
                         fault = e.lines();
                     }
                 }
+                if (!wasListed) {
+                    limit.check(fault);
+                }
                 if (!fault.isEmpty() && !fault.equals(last)) {
                     terminal.printError(key + " is not listed: " + fault);
                 }
                 last = fault;
-                Thread.sleep(ttl.dividedBy(3));
+                Thread.sleep(wasListed ? ttl.dividedBy(3) : limit.atMost(ttl.dividedBy(3)));
             }
         } catch (InterruptedException e) {
             return ExitCode.OK;

@@ -1,41 +1,34 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.ClusterUnavailable;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.WatchRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /// Those who want the same thing, each with a key in one directory. Who has the oldest has the thing; its index grows
 /// from one holder to the next.
-record Row(Cluster cluster, Key directory, Duration ttl, Terminal terminal) {
+record Row(RetryingClient client, Key directory, Terminal terminal) {
     /// Who has the thing now.
-    Optional<Node> holder() throws CommandFailure {
-        try {
-            return places().nodes().stream().findFirst();
-        } catch (ClusterUnavailable e) {
-            throw e.asError(ExitCode.SERVER_ERROR);
-        }
+    Optional<Node> holder() throws CommandFailure, InterruptedException {
+        return places().nodes().stream().findFirst();
     }
 
     /// Takes a place, and waits until it is the first.
-    ///
-    /// @param value what others see at the place
-    Presence awaitTurn(String value) throws CommandFailure, InterruptedException {
+    Presence awaitTurn(HoldVerbs wanted) throws CommandFailure, InterruptedException {
+        var creation = new Command.CreateInOrder(directory, false, wanted.value(), wanted.ttl());
         while (true) {
-            Presence place = Presence.begin(cluster, new Command.CreateInOrder(directory, false, value, ttl), ttl);
+            RetryingClient.Result created = client.send(creation);
+            Presence place = Presence.of(client, created, wanted.ttl());
             boolean first = false;
             try {
-                first = isFirst(place);
+                first = isFirst(place, wanted, created.repeated());
             } finally {
                 if (!first) {
-                    place.close();
+                    place.abandon();
                 }
             }
             if (first) {
@@ -45,39 +38,67 @@ record Row(Cluster cluster, Key directory, Duration ttl, Terminal terminal) {
     }
 
     /// False when the place was lost meanwhile, as on a machine that was asleep.
-    private boolean isFirst(Presence place) throws CommandFailure, InterruptedException {
-        ChangeWait changes = new ChangeWait(cluster, ttl, terminal);
+    ///
+    /// @param repeated whether a lost response may have left a second entry
+    private boolean isFirst(Presence place, HoldVerbs wanted, boolean repeated)
+            throws CommandFailure, InterruptedException {
+        ChangeWait changes = new ChangeWait(client.cluster(), terminal);
         long told = 0;
         while (true) {
-            Children places;
-            try {
-                places = places();
-            } catch (ClusterUnavailable e) {
-                // Members that elect a leader are back before the place is lost.
-                if (!place.untilDoubt().isPositive()) {
-                    throw e.asError(ExitCode.SERVER_ERROR);
-                }
-                Thread.sleep(ttl.dividedBy(20));
-                continue;
-            }
+            Children places = places();
             List<Node> row = places.nodes();
             int at = row.stream().map(Node::key).toList().indexOf(place.node().key());
-            if (at <= 0) {
-                // The answer may have come late.
-                return at == 0 && place.untilDoubt().isPositive();
+            if (at < 0) {
+                return false;
+            }
+            if (wanted.isValueUnique() && removeDuplicates(row, place.node())) {
+                continue;
+            }
+            if (at == 0) {
+                // After an outage, the entry must be renewed before the next short delay would end the program.
+                if (place.untilDoubt().compareTo(wanted.ttl().dividedBy(6)) > 0) {
+                    return true;
+                }
+                wanted.limit().check(place.node().key() + " could not be renewed");
+                Thread.sleep(RetryingClient.PAUSE);
+                continue;
             }
             Node holder = row.getFirst();
+            if (repeated && wanted.limit().end().hasPassed() && wanted.value().equals(holder.value())) {
+                // Candidates may share a value, so the entry can be neither removed nor reported as a rival's.
+                throw CommandFailure.error(
+                        ExitCode.SERVER_ERROR,
+                        "a response was lost, and " + holder.key() + " may be this client's own entry; try again in "
+                                + holder.ttlSeconds() + " s");
+            }
+            wanted.limit().check(holder.value() + " has " + holder.key());
             if (holder.createdIndex() != told) {
                 told = holder.createdIndex();
                 terminal.printError("waiting for " + holder.value() + ", who has " + holder.key()
                         + "; if it has died, its time is over in " + holder.ttlSeconds() + " s");
             }
-            changes.await(new WatchRequest(row.get(at - 1).key(), false, false, places.index() + 1));
+            changes.await(
+                    new WatchRequest(row.get(at - 1).key(), false, false, places.index() + 1),
+                    wanted.limit().atMost(wanted.ttl()));
         }
     }
 
-    private Children places() throws ClusterUnavailable, CommandFailure {
-        Children places = Children.of(directory, cluster);
+    // A creation whose response was lost leaves an entry that would block everybody until it expires.
+    private boolean removeDuplicates(List<Node> row, Node own) throws CommandFailure, InterruptedException {
+        boolean removed = false;
+        for (Node entry : row) {
+            if (!entry.key().equals(own.key()) && Output.value(entry).equals(own.value())) {
+                removed |= client.send(new Command.Delete(entry.key(), false, false))
+                                .response()
+                                .status()
+                        == 200;
+            }
+        }
+        return removed;
+    }
+
+    private Children places() throws CommandFailure, InterruptedException {
+        Children places = Children.of(directory, client);
         refuseForeign(places.nodes());
         return places;
     }

@@ -64,13 +64,18 @@ record ServiceCheck(String how, Duration limit, TlsOptions tls) {
 
     private String faultOfCommand() throws CommandFailure, InterruptedException {
         Process command = UserProgram.start(List.of("/bin/sh", "-c", how), Map.of());
-        if (command.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        try {
+            if (!command.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                return how + " takes more than " + limit.toSeconds() + " s";
+            }
             return command.exitValue() == 0 ? "" : how + " ends with " + command.exitValue();
+        } finally {
+            if (command.isAlive()) {
+                // the shell first, which would tell of the others' end
+                List<ProcessHandle> started = command.descendants().toList();
+                command.destroyForcibly();
+                started.forEach(ProcessHandle::destroyForcibly);
+            }
         }
-        // the shell first, which would tell of the others' end
-        List<ProcessHandle> started = command.descendants().toList();
-        command.destroyForcibly();
-        started.forEach(ProcessHandle::destroyForcibly);
-        return how + " takes more than " + limit.toSeconds() + " s";
     }
 }

@@ -3,17 +3,18 @@ package io.muster.etcdctl;
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.Node;
-import java.time.Duration;
-import java.util.Map;
+import io.muster.etcdctl.http.Deadline;
 
 /// The run of one command against one cluster.
 final class Session {
     private final GlobalOptions options;
     private final Terminal terminal;
     private final Cluster cluster;
+    private final boolean ownsProcess;
 
-    Session(GlobalOptions options, Terminal terminal) {
+    /// @param ownsProcess false when the command runs inside another program
+    Session(GlobalOptions options, Terminal terminal, boolean ownsProcess) {
+        this.ownsProcess = ownsProcess;
         this.options = options;
         this.terminal = terminal;
         this.cluster = new Cluster(
@@ -30,22 +31,30 @@ final class Session {
     ExitCode perform(Subcommand subcommand) throws CommandFailure, InterruptedException {
         if (options.sync() && subcommand.wantsAllMembers()) {
             debug("start to sync cluster using endpoints(", ",", ")");
-            learnMembers();
+            learnMembers(subcommand.retryEnd(options.totalTimeout()));
             debug("got endpoints(", ",", ") after sync");
         }
         debug("Cluster-Endpoints: ", ", ", "");
         return subcommand.perform(this);
     }
 
-    private void learnMembers() throws CommandFailure {
-        try {
-            EndpointSync.run(cluster);
-        } catch (CommandFailure e) {
-            if (e.code().equals(ExitCode.NO_CONNECTION) && options.urlWarning().isPresent()) {
-                throw new CommandFailure(
-                        ExitCode.BAD_ARGUMENTS, options.urlWarning().get());
+    private void learnMembers(Deadline retryEnd) throws CommandFailure, InterruptedException {
+        while (true) {
+            try {
+                EndpointSync.run(cluster);
+                return;
+            } catch (CommandFailure e) {
+                if (!e.code().equals(ExitCode.NO_CONNECTION)) {
+                    throw e;
+                }
+                if (retryEnd.hasPassed()) {
+                    throw options.urlWarning().isPresent()
+                            ? new CommandFailure(
+                                    ExitCode.BAD_ARGUMENTS, options.urlWarning().get())
+                            : e;
+                }
+                Thread.sleep(RetryingClient.PAUSE);
             }
-            throw e;
         }
     }
 
@@ -57,44 +66,8 @@ final class Session {
         return new WatchCommands(cluster, output());
     }
 
-    /// Waits for what the user wants, holds it, and gives it back.
-    ExitCode hold(HoldVerbs wanted) throws CommandFailure, InterruptedException {
-        Row row = new Row(cluster, wanted.directory(), wanted.ttl(), terminal);
-        try (var _ = new InterruptCleanup();
-                Presence turn = row.awaitTurn(wanted.value())) {
-            Holding holding = new Holding(turn, terminal);
-            if (wanted.program().isEmpty()) {
-                terminal.printLine(turn.node().key().path());
-                return holding.hold(wanted.what());
-            }
-            Node held = turn.node();
-            Map<String, String> variables = Map.of(
-                    "ETCD_LOCK_KEY", held.key().path(),
-                    "ETCD_LOCK_INDEX", Long.toUnsignedString(held.createdIndex()));
-            return holding.run(wanted.what(), wanted.program(), variables);
-        }
-    }
-
-    ExitCode show(HoldVerbs.Leader wanted) throws CommandFailure {
-        Row row = new Row(cluster, wanted.directory(), Duration.ZERO, terminal);
-        Node leader = row.holder()
-                .orElseThrow(() -> CommandFailure.error(
-                        ExitCode.SERVER_ERROR, "nobody leads " + wanted.election() + ": add a value to stand for it"));
-        terminal.printLine(String.valueOf(leader.value()));
-        return ExitCode.OK;
-    }
-
-    ExitCode register(RegisterVerb wanted) throws CommandFailure {
-        try (var _ = new InterruptCleanup()) {
-            return wanted.run(cluster, options.tls(), terminal);
-        }
-    }
-
-    ExitCode pop(QueueVerbs.Pop wanted) throws CommandFailure, InterruptedException {
-        QueueTaker taker = new QueueTaker(cluster, wanted.queue(), wanted.ttl(), terminal);
-        try (var _ = new InterruptCleanup()) {
-            return taker.take(wanted.program());
-        }
+    Recipes recipes() {
+        return new Recipes(cluster, options, terminal, ownsProcess);
     }
 
     DataDirCommands dataDirs() {
@@ -106,8 +79,12 @@ final class Session {
         return dataDirs().follow(new Following(from, options.isNamed() ? new OldServer(cluster) : null, terminal));
     }
 
-    ImportExport transfer() {
-        return new ImportExport(cluster, terminal);
+    Exporter exporter() {
+        return new Exporter(cluster, terminal);
+    }
+
+    Importer importer() {
+        return new Importer(cluster, terminal);
     }
 
     ExitCode show(String text) {

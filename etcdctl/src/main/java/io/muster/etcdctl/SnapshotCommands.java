@@ -6,6 +6,7 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.http.HttpResponse;
+import io.muster.keyspace.server.offline.EtcdDb;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.JsonWriter;
@@ -24,6 +25,7 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /// The `snapshot` commands. A saved file is complete and checked, or absent.
@@ -34,7 +36,12 @@ final class SnapshotCommands {
 
     private SnapshotCommands() {}
 
-    static ExitCode save(Cluster cluster, String name, Terminal terminal) throws CommandFailure {
+    /// The current content of a member's store.
+    static SnapshotFile.Content fetch(Cluster cluster) throws CommandFailure {
+        return content(download(cluster).body(), "what " + cluster.list(",") + " sent");
+    }
+
+    private static HttpResponse download(Cluster cluster) throws CommandFailure {
         HttpResponse reply;
         try {
             // Without a time limit.
@@ -48,6 +55,11 @@ final class SnapshotCommands {
         if (reply.status() != 200) {
             throw fault(MessageJson.read(reply.body()).orElse("unexpected HTTP status " + reply.status()));
         }
+        return reply;
+    }
+
+    static ExitCode save(Cluster cluster, String name, Terminal terminal) throws CommandFailure {
+        HttpResponse reply = download(cluster);
         content(reply.body(), "what " + cluster.list(",") + " sent");
         Path file = Path.of(name);
         Path part = Path.of(name + ".part");
@@ -88,7 +100,7 @@ final class SnapshotCommands {
                     case "fields" ->
                         "\"Hash\" : " + Integer.toUnsignedLong(content.hash()) + "\n\"Revision\" : " + revision
                                 + "\n\"Keys\" : " + content.keys() + "\n\"Size\" : " + bytes.length;
-                    case "table" -> table(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"), row);
+                    case "table" -> V3Table.of(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"), List.of(row));
                     default -> throw fault("no such format: " + format + "; give simple, json, table or fields");
                 });
         return ExitCode.OK;
@@ -112,8 +124,18 @@ final class SnapshotCommands {
         }
     }
 
+    /// Fails, naming the content, when the file is etcd's v3 store.
+    static void refuseV3(String name) throws IOException, CommandFailure {
+        Optional<String> v3 = EtcdDb.describe(Path.of(name));
+        if (v3.isPresent()) {
+            throw fault(name + " is not a snapshot of a Muster keyspace, but etcd's v3 store, which holds " + v3.get()
+                    + "; Muster does not migrate v3 data, so use etcd's own tools on this file");
+        }
+    }
+
     private static byte[] read(String name) throws CommandFailure {
         try {
+            refuseV3(name);
             return Files.readAllBytes(Path.of(name));
         } catch (IOException e) {
             throw fault("cannot read " + Reason.of(Path.of(name), e));
@@ -130,27 +152,6 @@ final class SnapshotCommands {
 
     private static CommandFailure fault(String message) {
         return new CommandFailure(ExitCode.BAD_ARGUMENTS, "Error: " + message);
-    }
-
-    private static String table(List<String> heads, List<String> row) {
-        StringBuilder rule = new StringBuilder("+");
-        StringBuilder head = new StringBuilder("|");
-        StringBuilder body = new StringBuilder("|");
-        for (int i = 0; i < heads.size(); i++) {
-            int width = Math.max(heads.get(i).length(), row.get(i).length());
-            rule.append("-".repeat(width + 2)).append('+');
-            head.append(' ').append(centred(heads.get(i), width)).append(" |");
-            body.append(' ')
-                    .append(" ".repeat(width - row.get(i).length()))
-                    .append(row.get(i))
-                    .append(" |");
-        }
-        return rule + "\n" + head + "\n" + rule + "\n" + body + "\n" + rule;
-    }
-
-    private static String centred(String text, int width) {
-        int left = (width - text.length()) / 2;
-        return " ".repeat(left) + text + " ".repeat(width - text.length() - left);
     }
 
     // In the original's format: decimal units, two digits.

@@ -17,10 +17,21 @@ final class SrvEndpoints {
     ///
     /// @throws CommandFailure in etcdctl's words, when there are none
     static List<Endpoint> of(String domain) throws CommandFailure {
+        return of(domain, "", true);
+    }
+
+    /// Looks up the records of one of several clusters in a domain.
+    ///
+    /// @param name the suffix of the service name; empty for none
+    /// @param insecure whether to include endpoints without TLS
+    static List<Endpoint> of(String domain, String name, boolean insecure) throws CommandFailure {
+        String suffix = (name.isEmpty() ? "" : "-" + name) + "._tcp";
         List<Endpoint> endpoints = new ArrayList<>();
         List<String> faults = new ArrayList<>();
-        lookUp("_etcd-client-ssl._tcp", domain, "https://", endpoints, faults);
-        lookUp("_etcd-client._tcp", domain, "http://", endpoints, faults);
+        lookUp("_etcd-client-ssl" + suffix, domain, "https://", endpoints, faults);
+        if (insecure) {
+            lookUp("_etcd-client" + suffix, domain, "http://", endpoints, faults);
+        }
         if (endpoints.isEmpty()) {
             throw new CommandFailure(
                     ExitCode.BAD_ARGUMENTS,

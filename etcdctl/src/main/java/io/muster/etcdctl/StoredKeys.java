@@ -26,17 +26,14 @@ record StoredKeys(Path dataDir, Backup backup) {
                         "members",
                         image.members().present().values().stream()
                                 .map(StoredKeys::name)
-                                .toList()))
-                .append("etcd --data-dir ")
-                .append(dataDir)
-                .append(" goes on with all of this.\n")
-                .append("An import sets the keys only, and they get new indices.\n");
-        if (backup.v3Requests() > 0) {
-            text.append("The keys of the v3 API stay behind; the log has ")
-                    .append(backup.v3Requests())
-                    .append(" requests to it.\n");
-        }
-        return text.toString();
+                                .toList()));
+        backup.v3Warning().ifPresent(warning -> text.append("Warning: " + warning + ".\n"));
+        backup.closedBecause()
+                .ifPresent(reason -> text.append("A start needs --enable-v2=true, because " + reason + ".\n"));
+        return text.append("etcd --data-dir " + dataDir + " continues with ")
+                .append(backup.v3Warning().isPresent() ? "the v2 data only.\n" : "all of this.\n")
+                .append("An import sets the keys only, and they get new indices.\n")
+                .toString();
     }
 
     /// The keys as an import takes them. Those that have expired are left out.
@@ -44,7 +41,7 @@ record StoredKeys(Path dataDir, Backup backup) {
         return branch(backup.keys(), 0, now);
     }
 
-    private static Subtree.Branch branch(Tree.Directory directory, long ttl, Instant now) {
+    static Subtree.Branch branch(Tree.Directory directory, long ttl, Instant now) {
         Map<String, Subtree> children = new TreeMap<>(Key.NAME_ORDER);
         directory.children().forEach((name, child) -> {
             Instant end = child.expiration();

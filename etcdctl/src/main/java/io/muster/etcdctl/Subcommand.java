@@ -2,10 +2,12 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.http.Deadline;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.WatchRequest;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +21,7 @@ sealed interface Subcommand
                 HoldVerbs,
                 HoldVerbs.Leader,
                 QueueVerbs.Pop,
+                QueueVerbs.Push,
                 RegisterVerb,
                 Subcommand.AddMember,
                 Subcommand.BackUp,
@@ -41,6 +44,11 @@ sealed interface Subcommand
     /// Whether the command needs the published endpoints of all members.
     default boolean wantsAllMembers() {
         return true;
+    }
+
+    /// Until when the sync of endpoints is retried if no member responds.
+    default Deadline retryEnd(Duration totalTimeout) {
+        return Deadline.in(Duration.ZERO);
     }
 
     /// The verbs that write one node: `set`, `mk`, `update`, `rm` and their directory forms.
@@ -107,20 +115,27 @@ sealed interface Subcommand
     /// `export`.
     ///
     /// @param file the target; empty for standard output
-    record Export(Key key, DocumentFormat format, String file) implements Subcommand {
+    /// @param lossy whether bytes that are not UTF-8 may be replaced
+    record Export(Key key, DocumentFormat format, String file, boolean withHidden, boolean lossy)
+            implements Subcommand {
         @Override
         public ExitCode perform(Session session) throws CommandFailure {
-            return session.transfer().export(key, format, file);
+            return session.exporter().export(this);
         }
     }
 
     /// `import`.
     ///
     /// @param wanted the content to write below the key
-    record Import(Key key, Subtree wanted, boolean dryRun) implements Subcommand {
+    /// @param isOrigin whether the content was exported from this key, and so determines the key's own TTL
+    record Import(Key key, Subtree wanted, boolean dryRun, boolean isOrigin) implements Subcommand {
+        Import(Key key, Subtree wanted, boolean dryRun) {
+            this(key, wanted, dryRun, false);
+        }
+
         @Override
         public ExitCode perform(Session session) throws CommandFailure {
-            return session.transfer().load(key, wanted, dryRun);
+            return session.importer().load(this);
         }
     }
 

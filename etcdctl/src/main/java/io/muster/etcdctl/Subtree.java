@@ -10,10 +10,12 @@ import java.util.TreeMap;
 /// content, and a key with a value is a text.
 ///
 /// An expiring key is a mapping with the remaining seconds as `/ttl`, and its value as `/value` unless it is a
-/// directory. No real key can have these names.
+/// directory. The outermost mapping has the exported key as `/path`, unless that is the root. No real key can have
+/// these names.
 sealed interface Subtree {
     String TTL = "/ttl";
     String VALUE = "/value";
+    String PATH = "/path";
 
     /// The seconds until expiry; 0 for never.
     long ttl();

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
@@ -30,6 +32,18 @@ record Terminal(InputStream in, PrintStream out, PrintStream err, Palette palett
     /// Reads standard input to its end.
     String readAll() throws IOException {
         return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    /// Like [#readAll], but fails instead of replacing bytes that are not UTF-8.
+    String readText() throws IOException {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(in.readAllBytes()))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new IOException("it is not UTF-8 text; encode it with base64", e);
+        }
     }
 
     /// Asks for a secret without showing it. Without a terminal, it is the next line of standard input.

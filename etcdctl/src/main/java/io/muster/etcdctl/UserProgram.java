@@ -2,26 +2,74 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 /// A program that the user wants to be run, with the same streams and locale.
 final class UserProgram {
+    // Linux's MAX_ARG_STRLEN, which includes the name, the equals sign and a final NUL.
+    private static final int VARIABLE_BYTES_MAX = 128 << 10;
+
     private UserProgram() {}
 
+    /// Why an environment variable cannot hold this value; empty if it can.
+    static String whyUnfit(String name, String value) {
+        if (value.indexOf('\0') >= 0) {
+            return name + " would contain a NUL byte, which an environment variable cannot hold";
+        }
+        int bytes = value.getBytes(StandardCharsets.UTF_8).length;
+        int max = VARIABLE_BYTES_MAX - name.length() - 2;
+        return bytes > max
+                ? "the value is too large for the environment variable " + name + " (" + bytes + " bytes, limit " + max
+                        + ")"
+                : "";
+    }
+
+    /// Starts it with this text as its standard input.
+    static Process start(List<String> words, Map<String, String> variables, String input)
+            throws CommandFailure, InterruptedException {
+        // Unlike a pipe, a file stays complete if this process is killed.
+        try {
+            Path file = Files.createTempFile("etcdctl", null);
+            try {
+                return start(
+                        words,
+                        variables,
+                        Redirect.from(Files.writeString(file, input).toFile()));
+            } finally {
+                var _ = file.toFile().delete();
+            }
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.BAD_ARGUMENTS, "cannot write a temporary file: " + Reason.of(e));
+        }
+    }
+
     /// @param words program and arguments
-    static Process start(List<String> words, Map<String, String> variables) throws CommandFailure {
+    static Process start(List<String> words, Map<String, String> variables)
+            throws CommandFailure, InterruptedException {
+        return start(words, variables, Redirect.INHERIT);
+    }
+
+    private static Process start(List<String> words, Map<String, String> variables, Redirect input)
+            throws CommandFailure, InterruptedException {
         for (Map.Entry<String, String> variable : variables.entrySet()) {
-            if (variable.getValue().indexOf('\0') >= 0) {
+            String unfit = whyUnfit(variable.getKey(), variable.getValue());
+            if (!unfit.isEmpty()) {
                 throw new CommandFailure(
                         ExitCode.BAD_ARGUMENTS,
-                        "exec: " + words.getFirst() + ": " + variable.getKey()
-                                + " would contain a NUL byte, which an environment variable cannot hold;"
-                                + " encode such values, for example with base64");
+                        "exec: " + words.getFirst() + ": " + unfit + "; store shorter text, or encode it with base64");
             }
         }
-        ProcessBuilder program = new ProcessBuilder(words).inheritIO();
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        ProcessBuilder program = new ProcessBuilder(words).inheritIO().redirectInput(input);
         giveBackLocale(program.environment());
         program.environment().putAll(variables);
         try {

@@ -1,31 +1,39 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
 import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/// The commands with `ETCDCTL_API=3`. There is only `snapshot`, for snapshots of our own servers. Options may
-/// stand anywhere in the line.
+/// The commands with `ETCDCTL_API=3`: snapshots of Muster clusters, and the status commands that installers call.
+/// Options may stand anywhere in the line.
 final class V3Commands {
-    private static final Flag ENDPOINTS =
-            Flag.text("endpoints", "client URL of a single member").withDefault("127.0.0.1:2379");
-    private static final Flag WRITE_OUT = Flag.text("write-out", "status format: simple, json, table or fields")
-            .withLetter("w")
-            .withDefault("simple");
-    private static final Flag USER = Flag.text("user", "user[:password]; prompts for the password if omitted");
-    private static final Flag CERT = Flag.text("cert", "PEM client certificate for TLS");
-    private static final Flag KEY = Flag.text("key", "PEM client key; may be the certificate file");
-    private static final Flag CA_CERT = Flag.text("cacert", "PEM CA bundle that verifies server certificates");
-    private static final Flag DIAL_TIMEOUT = Flag.duration("dial-timeout", "2s", "connection timeout");
+    // The version whose options and output these commands have.
+    private static final String VERSION = "etcdctl version: 3.4.23\nAPI version: 3.4\n";
+
+    /// The commands of etcdctl 3 that have no v2 command of the same name.
+    static final List<String> VERBS = List.of(
+            "alarm",
+            "check",
+            "compaction",
+            "defrag",
+            "del",
+            "endpoint",
+            "lease",
+            "make-mirror",
+            "migrate",
+            "move-leader",
+            "put",
+            "snapshot",
+            "txn",
+            "version");
+
+    private static final Flag ALL_MEMBERS = Flag.toggle("cluster", "endpoint: use the client URLs of all members");
     private static final Flag DATA_DIR = Flag.text("data-dir", "restore: data directory (default NAME.etcd)");
     private static final Flag WAL_DIR = Flag.text("wal-dir", "restore: dedicated WAL directory");
     private static final Flag NAME = Flag.text("name", "restore: member name").withDefault("default");
@@ -35,21 +43,14 @@ final class V3Commands {
             .withDefault("etcd-cluster");
     private static final Flag PEER_URLS = Flag.text("initial-advertise-peer-urls", "restore: peer URLs of the member")
             .withDefault("http://localhost:2380");
-    private static final List<Flag> FLAGS = List.of(
-            ENDPOINTS,
-            WRITE_OUT,
-            USER,
-            CERT,
-            KEY,
-            CA_CERT,
-            DIAL_TIMEOUT,
-            DATA_DIR,
-            WAL_DIR,
-            NAME,
-            CLUSTER,
-            TOKEN,
-            PEER_URLS,
-            GlobalOptions.HELP);
+    private static final Flag SKIP_HASH =
+            Flag.toggle("skip-hash-check", "restore: ignored; the checksum is always verified");
+    private static final List<Flag> RESTORE_FLAGS =
+            List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS, SKIP_HASH);
+    private static final List<Flag> FLAGS = Stream.of(
+                    V3Options.FLAGS, List.of(ALL_MEMBERS), RESTORE_FLAGS, List.of(GlobalOptions.HELP))
+            .flatMap(List::stream)
+            .toList();
 
     private final Map<String, String> env;
     private final Terminal terminal;
@@ -59,46 +60,87 @@ final class V3Commands {
         this.terminal = terminal;
     }
 
+    /// Whether a line that is invalid for v2 is one of these commands. etcdctl 3.4 needs no `ETCDCTL_API`.
+    static boolean knows(List<String> args) {
+        try {
+            List<String> words = Arguments.everywhere(FLAGS, args).words();
+            return words.equals(List.of("member", "list"))
+                    || (!words.isEmpty()
+                            && List.of("endpoint", "snapshot", "version").contains(words.getFirst()));
+        } catch (BadFlag e) {
+            return false;
+        }
+    }
+
     ExitCode perform(List<String> args) throws CommandFailure, InterruptedException {
         Arguments line;
         try {
-            line = Arguments.everywhere(FLAGS, args);
+            line = Arguments.everywhere(FLAGS, args).after(V3Options.variables(env));
         } catch (BadFlag e) {
-            throw new CommandFailure(ExitCode.BAD_USAGE, "Error: " + e.getMessage());
+            throw usage(
+                    e.getMessage()
+                            + "\netcdctl --help lists the supported v3 commands; for others, such as member add, set ETCDCTL_API=2");
         }
         List<String> words = line.words();
-        if (line.isSet(GlobalOptions.HELP) || words.isEmpty() || words.equals(List.of("snapshot"))) {
+        String command = String.join(" ", words.subList(0, Math.min(2, words.size())));
+        if (line.isSet(GlobalOptions.HELP)
+                || List.of("", "help", "snapshot", "endpoint", "member").contains(command)) {
             terminal.out().print(help());
             return ExitCode.OK;
         }
-        if (!words.getFirst().equals("snapshot")) {
-            throw new CommandFailure(
-                    ExitCode.BAD_USAGE,
-                    "Error: unknown command \"" + words.getFirst()
-                            + "\" for ETCDCTL_API=3: it has snapshot save, status"
-                            + " and restore only; set ETCDCTL_API=2 for the v2 keyspace");
-        }
-        if (words.size() != 3) {
-            throw new CommandFailure(
-                    ExitCode.BAD_USAGE,
-                    "Error: snapshot " + words.get(1) + " expects one argument: the snapshot's file");
-        }
-        for (Flag flag : List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS)) {
-            if (line.isGiven(flag) && !words.get(1).equals("restore")) {
-                throw new CommandFailure(
-                        ExitCode.BAD_USAGE, "Error: --" + flag.name() + " is only an option of snapshot restore");
+        for (Flag flag : RESTORE_FLAGS) {
+            if (line.isGiven(flag) && !command.equals("snapshot restore")) {
+                throw usage("--" + flag.name() + " is only an option of snapshot restore");
             }
         }
-        String file = words.get(2);
-        return switch (words.get(1)) {
-            case "save" -> SnapshotCommands.save(cluster(line), file, terminal);
-            case "status" -> SnapshotCommands.status(file, line.text(WRITE_OUT), terminal);
-            case "restore" -> restore(line, file);
+        if (line.isGiven(ALL_MEMBERS) && !words.getFirst().equals("endpoint")) {
+            throw usage("--cluster is only an option of endpoint health and endpoint status");
+        }
+        return switch (command) {
+            case "version" -> {
+                terminal.out().print(VERSION);
+                yield ExitCode.OK;
+            }
+            case "endpoint health" -> status(line).health(line.isSet(ALL_MEMBERS));
+            case "endpoint status" -> status(line).status(line.isSet(ALL_MEMBERS));
+            case "member list" -> status(line).members();
+            case "snapshot save" -> save(file(words), new V3Options(line, terminal));
+            case "snapshot status" -> SnapshotCommands.status(file(words), line.text(V3Options.WRITE_OUT), terminal);
+            case "snapshot restore" -> restore(line, file(words));
             default ->
-                throw new CommandFailure(
-                        ExitCode.BAD_USAGE,
-                        "Error: unknown command \"" + words.get(1) + "\" for snapshot: it has save, status, restore");
+                throw usage("unknown command \""
+                        + (List.of("snapshot", "endpoint", "member").contains(words.getFirst())
+                                ? command
+                                : words.getFirst())
+                        + "\" for ETCDCTL_API=3: see etcdctl --help, or set ETCDCTL_API=2 for the v2 commands");
         };
+    }
+
+    private V3Status status(Arguments line) throws CommandFailure {
+        String format = line.text(V3Options.WRITE_OUT);
+        if (line.words().size() > 2) {
+            throw usage("unexpected argument '" + line.words().get(2) + "'; name members with --endpoints");
+        }
+        if (!List.of("simple", "json", "table", "fields").contains(format)) {
+            throw usage("no such format: " + format + "; give simple, json, table or fields");
+        }
+        return new V3Status(new V3Options(line, terminal), format, line.isSet(V3Options.HEX), terminal);
+    }
+
+    private static String file(List<String> words) throws CommandFailure {
+        if (words.size() != 3) {
+            throw usage("snapshot " + words.get(1) + " expects one argument: the snapshot's file");
+        }
+        return words.get(2);
+    }
+
+    private ExitCode save(String file, V3Options options) throws CommandFailure {
+        List<String> endpoints = options.endpoints();
+        if (endpoints.size() > 1) {
+            throw usage("snapshot must be requested to one selected node, not multiple [" + String.join(" ", endpoints)
+                    + "]");
+        }
+        return SnapshotCommands.save(options.cluster(endpoints), file, terminal);
     }
 
     private ExitCode restore(Arguments line, String file) throws CommandFailure {
@@ -113,47 +155,21 @@ final class V3Commands {
                 terminal);
     }
 
-    private Cluster cluster(Arguments line) throws CommandFailure {
-        String given = optionOrVariable(line, ENDPOINTS);
-        if (given.indexOf(',') >= 0) {
-            throw new CommandFailure(
-                    ExitCode.BAD_USAGE,
-                    "Error: snapshot must be requested to one selected node, not multiple [" + given.replace(',', ' ')
-                            + "]");
-        }
-        TlsOptions tls;
-        List<Endpoint> endpoints = new ArrayList<>();
-        try {
-            tls = new TlsOptions(
-                    optionOrVariable(line, CERT), optionOrVariable(line, KEY), optionOrVariable(line, CA_CERT));
-            boolean secure = !optionOrVariable(line, CERT).isEmpty()
-                    || !optionOrVariable(line, CA_CERT).isEmpty();
-            endpoints.add(Endpoint.parse(given.contains("://") ? given : (secure ? "https://" : "http://") + given));
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(ExitCode.BAD_USAGE, "Error: " + e.getMessage());
-        }
-        return new Cluster(
-                endpoints,
-                line.duration(DIAL_TIMEOUT),
-                tls,
-                line.duration(DIAL_TIMEOUT),
-                GlobalOptions.credentials(optionOrVariable(line, USER), terminal),
-                Cluster.Trace.NONE);
-    }
-
-    // A variable wins over the default.
-    private String optionOrVariable(Arguments line, Flag flag) {
-        String variable = "ETCDCTL_" + flag.name().replace('-', '_').toUpperCase(Locale.ROOT);
-        String given = line.text(flag);
-        return given.equals(flag.defaultValue()) ? env.getOrDefault(variable, given) : given;
+    private static CommandFailure usage(String message) {
+        return new CommandFailure(ExitCode.BAD_USAGE, "Error: " + message);
     }
 
     private static String help() {
-        return "etcdctl with ETCDCTL_API=3 saves and restores snapshots of Muster clusters.\n\n"
-                + "Usage:\n   etcdctl snapshot save <file> [options]     save a snapshot of all keys\n"
+        return "etcdctl with ETCDCTL_API=3 checks Muster clusters, and saves and restores their snapshots.\n\n"
+                + "Usage:\n   etcdctl endpoint health [options]          check that the endpoints have a quorum\n"
+                + "   etcdctl endpoint status [options]          print the ID, role and Raft index of the endpoints\n"
+                + "   etcdctl member list [options]              list the members\n"
+                + "   etcdctl version                            print the version\n"
+                + "   etcdctl snapshot save <file> [options]     save a snapshot of all keys\n"
                 + "   etcdctl snapshot status <file> [options]   print a summary of a snapshot\n"
                 + "   etcdctl snapshot restore <file> [options]  create a data directory for a new cluster's member\n\n"
                 + "Options:\n" + Flag.table(FLAGS)
-                + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_USER, ETCDCTL_CERT, ETCDCTL_KEY, ETCDCTL_CACERT.\n";
+                + "\nEnvironment: "
+                + V3Options.FLAGS.stream().map(V3Options::variable).collect(Collectors.joining(", ")) + ".\n";
     }
 }

@@ -245,11 +245,16 @@ final class VerbTable {
     }
 
     static String value(Arguments line, Terminal terminal) throws CommandFailure {
+        return value(line, terminal, false);
+    }
+
+    /// @param exact whether to refuse input that the v2 API would return changed
+    static String value(Arguments line, Terminal terminal, boolean exact) throws CommandFailure {
         if (line.words().size() > 1) {
             return line.words().get(1);
         }
         try {
-            String piped = terminal.readAll();
+            String piped = exact ? terminal.readText() : terminal.readAll();
             if (!piped.isEmpty()) {
                 return piped;
             }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
@@ -49,6 +48,7 @@ class ImportExportTest {
         fill();
         assertEquals(List.of(JSON.split("\n")), etcdctl("export").out().lines().toList());
         assertEquals("""
+                /path: /app
                 empty: {}
                 lock:
                   /value: me
@@ -70,7 +70,7 @@ class ImportExportTest {
                 + /copy/odd
                 imported 4 keys, 0 already have their value
                 """, etcdctl("import", file, "/copy").out());
-        assertEquals(JSON, etcdctl("export", "/copy").out());
+        assertEquals(JSON, etcdctl("export", "/copy").out().replace("  \"/path\" : \"/copy\",\n", ""));
     }
 
     @Test
@@ -86,6 +86,17 @@ class ImportExportTest {
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(made)));
         assertEquals("rw-r--r--", PosixFilePermissions.toString(Files.getPosixFilePermissions(shared)));
         assertEquals(JSON, Files.readString(shared));
+    }
+
+    @Test
+    void exportWritesThroughALinkToANewFile() throws IOException {
+        fill();
+        Path target = directory.resolve("target");
+        Path link = Files.createSymbolicLink(directory.resolve("link"), target);
+
+        etcdctl("export", "--to", link.toString());
+
+        assertEquals(JSON, Files.readString(target));
     }
 
     @Test
@@ -138,6 +149,7 @@ class ImportExportTest {
             delimiter = '|',
             value = {
                 "x.json | {\"a\": null} | line 1: neither a text nor a mapping",
+                "x.json | {\"a\": {\"b\": 1} | line 1: the document ends too early",
                 "x.json | {\"a\": [1]} | line 1: neither a text nor a mapping",
                 "x.json | {\"a\": 1, \"a\": 2} | line 1: Duplicate field 'a'",
                 "x.json | {\"a\": 1} x | line 1: Unrecognized token 'x'",
@@ -174,7 +186,7 @@ class ImportExportTest {
                 "+ /_h/b\n+ /a\nimported 2 keys, 0 already have their value\n",
                 etcdctl("import", "--snap", file, "--hidden", "/_h/b").out());
         assertEquals(
-                "+ /_h/b\n+ /_h/c\nimported 2 keys, 1 already have their value\n",
+                "+ /_h/c\nimported 1 keys, 2 already have their value\n",
                 etcdctl("import", "--snap", file, "--hidden", "/_h/b", "--hidden", "/_h/c")
                         .out());
     }
@@ -203,7 +215,7 @@ class ImportExportTest {
             store.apply(new Entry(Instant.EPOCH, List.of(new Command.Set(Key.of(key), false, "1", null, false))));
         }
         Path data = directory.resolve("data");
-        NewCluster.alone(new MemberInfo(1, "m1", List.of("http://127.0.0.1:2380"), List.of()))
+        NewCluster.of("m1", "m1=http://127.0.0.1:2380", "token", List.of("http://127.0.0.1:2380"))
                 .begin(data, null, store.image());
         assertEquals(
                 "+ /_h/b\n+ /a\nimported 2 keys, 0 already have their value\n",

@@ -40,10 +40,8 @@ final class KeysOverHttp {
     }
 
     void handle(HttpExchange exchange, String body) throws IOException {
-        Key key = Key.of(exchange.getRequestURI().getPath().substring("/v2/keys".length()));
-        Map<String, String> fields = new HashMap<>();
-        read(exchange.getRequestURI().getRawQuery(), fields);
-        read(body, fields);
+        Key key = key(exchange);
+        Map<String, String> fields = fields(exchange, body);
         switch (exchange.getRequestMethod()) {
             case "GET" -> {
                 if (isSet(fields, "wait")) {
@@ -58,14 +56,32 @@ final class KeysOverHttp {
                                     .join());
                 }
             }
-            case "POST" ->
-                send(
-                        exchange,
-                        submit(new Command.CreateInOrder(key, false, fields.getOrDefault("value", ""), ttl(fields))));
-            case "PUT" -> send(exchange, submit(put(key, fields)));
-            case "DELETE" -> send(exchange, submit(delete(key, fields)));
+            case "POST", "PUT", "DELETE" -> send(exchange, write(exchange, body));
             default -> TestMember.reply(exchange, 405, new byte[0]);
         }
+    }
+
+    /// Applies a write without responding.
+    Outcome write(HttpExchange exchange, String body) {
+        Key key = key(exchange);
+        Map<String, String> fields = fields(exchange, body);
+        return submit(
+                switch (exchange.getRequestMethod()) {
+                    case "POST" -> new Command.CreateInOrder(key, false, fields.getOrDefault("value", ""), ttl(fields));
+                    case "PUT" -> put(key, fields);
+                    default -> delete(key, fields);
+                });
+    }
+
+    private static Key key(HttpExchange exchange) {
+        return Key.of(exchange.getRequestURI().getPath().substring("/v2/keys".length()));
+    }
+
+    private static Map<String, String> fields(HttpExchange exchange, String body) {
+        Map<String, String> fields = new HashMap<>();
+        read(exchange.getRequestURI().getRawQuery(), fields);
+        read(body, fields);
+        return fields;
     }
 
     private Outcome submit(KeyCommand command) {

@@ -173,7 +173,7 @@ class ManyMembersTest {
                 new CommandLine(
                         4,
                         "",
-                        "Error:  client: HTTP status 200 without an answer of the v2 API; is the endpoint an etcd server?\n"),
+                        "Error:  client: HTTP status 200 without an answer of the v2 API; is the endpoint an etcd server, with --enable-v2=true?\n"),
                 etcdctl(member.url(), "get", "/a"));
     }
 

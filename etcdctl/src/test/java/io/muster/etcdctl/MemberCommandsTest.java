@@ -157,8 +157,8 @@ class MemberCommandsTest {
         CommandLine get = CommandLine.run(Map.of("ETCDCTL_API", "3"), "", List.of("get", "/a"));
         assertEquals(128, get.exitCode());
         assertEquals(
-                "Error: unknown command \"get\" for ETCDCTL_API=3: it has snapshot save, status and restore only;"
-                        + " set ETCDCTL_API=2 for the v2 keyspace\n",
+                "Error: unknown command \"get\" for ETCDCTL_API=3: see etcdctl --help,"
+                        + " or set ETCDCTL_API=2 for the v2 commands\n",
                 get.err());
     }
 

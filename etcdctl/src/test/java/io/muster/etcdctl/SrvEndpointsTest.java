@@ -26,6 +26,16 @@ class SrvEndpointsTest {
     }
 
     @Test
+    void nameSelectsAClusterAndInsecureRecordsCanBeSkipped() throws CommandFailure {
+        dns.with("_etcd-client-ssl._tcp.example.com", 10, "a.example.com", 2379)
+                .with("_etcd-client-test._tcp.example.com", 10, "b.example.com", 2379)
+                .with("_etcd-client-ssl-test._tcp.example.com", 10, "c.example.com", 2379);
+
+        assertEquals(
+                List.of(Endpoint.parse("https://c.example.com:2379")), SrvEndpoints.of("example.com", "test", false));
+    }
+
+    @Test
     void domainWithoutRecordsIsRefusedWithWhatWasAsked() {
         assertEquals(
                 "dns lookup errors: lookup _etcd-client-ssl._tcp.example.com: no such host and lookup"

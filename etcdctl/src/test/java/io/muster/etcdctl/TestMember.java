@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A server for one test: the JDK's HTTP server in front of a keyspace in this process, with a stopped clock.
 public final class TestMember implements AutoCloseable {
@@ -25,6 +26,10 @@ public final class TestMember implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final Map<String, Answered> canned = new ConcurrentHashMap<>();
+
+    private final Map<String, Runnable> lost = new ConcurrentHashMap<>();
+    private final Map<String, Runnable> dropped = new ConcurrentHashMap<>();
+    private final Map<String, AtomicInteger> failing = new ConcurrentHashMap<>();
 
     final ManualClock clock = new ManualClock(Instant.parse("2030-01-01T00:00:00.5Z"));
     final KeysOverHttp keys = new KeysOverHttp(new LocalKeyspace(clock));
@@ -70,6 +75,25 @@ public final class TestMember implements AutoCloseable {
         canned.put(methodAndPath, new Answered(status, body, headers));
     }
 
+    /// Applies the next request that starts like this and then responds with 503, as if its response were lost.
+    ///
+    /// @param meanwhile runs before the response
+    void loseResponse(String start, Runnable meanwhile) {
+        lost.put(start, meanwhile);
+    }
+
+    /// Responds with 503 to the next requests that start like this, without applying them.
+    void fail(String start, int times) {
+        failing.put(start, new AtomicInteger(times));
+    }
+
+    /// The same for one request.
+    ///
+    /// @param meanwhile runs before the response
+    void fail(String start, Runnable meanwhile) {
+        dropped.put(start, meanwhile);
+    }
+
     /// Lets the keyspace respond to a request again.
     void restore(String methodAndPath) {
         canned.remove(methodAndPath);
@@ -91,6 +115,10 @@ public final class TestMember implements AutoCloseable {
                 exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
         String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         requests.add(describe(exchange, body));
+        if (disturb(exchange, methodAndPath, body)) {
+            reply(exchange, 503, new byte[0]);
+            return;
+        }
         Answered answered = canned.get(methodAndPath);
         if (answered != null) {
             answered.headers().forEach(exchange.getResponseHeaders()::set);
@@ -105,6 +133,24 @@ public final class TestMember implements AutoCloseable {
                 default -> reply(exchange, 404, "404 page not found\n".getBytes(StandardCharsets.UTF_8));
             }
         }
+    }
+
+    private boolean disturb(HttpExchange exchange, String request, String body) {
+        for (Map<String, Runnable> rules : List.of(lost, dropped)) {
+            for (String start : List.copyOf(rules.keySet())) {
+                Runnable meanwhile = request.startsWith(start) ? rules.remove(start) : null;
+                if (meanwhile != null) {
+                    if (rules == lost) {
+                        keys.write(exchange, body);
+                    }
+                    meanwhile.run();
+                    return true;
+                }
+            }
+        }
+        return failing.entrySet().stream()
+                .anyMatch(rule ->
+                        request.startsWith(rule.getKey()) && rule.getValue().getAndDecrement() > 0);
     }
 
     private MemberInfo self() {

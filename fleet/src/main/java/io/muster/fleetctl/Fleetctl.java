@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import java.io.BufferedOutputStream;
+import io.muster.keyspace.server.process.StandardOutput;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,15 +20,11 @@ public final class Fleetctl {
     private Fleetctl() {}
 
     public static void main(String[] args) {
-        int code = run(
-                List.of(args),
-                System.getenv(),
-                System.in,
-                stream(FileDescriptor.out, false),
-                stream(FileDescriptor.err, true),
-                Path.of("/etc/machine-id"));
+        StandardOutput output = StandardOutput.install(false);
+        var err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
+        int code = run(List.of(args), System.getenv(), System.in, System.out, err, Path.of("/etc/machine-id"));
         // All output is flushed. `exit` would first look for a logger.
-        Runtime.getRuntime().halt(code);
+        Runtime.getRuntime().halt(output.exitCode(code));
     }
 
     /// Runs one command line.
@@ -136,10 +132,5 @@ public final class Fleetctl {
     private static int show(PrintStream out, String text) {
         out.print(text);
         return 0;
-    }
-
-    private static PrintStream stream(FileDescriptor descriptor, boolean byLine) {
-        return new PrintStream(
-                new BufferedOutputStream(new FileOutputStream(descriptor)), byLine, StandardCharsets.UTF_8);
     }
 }

@@ -39,6 +39,7 @@ sealed interface DaemonCommand {
               api_keyfile=                  private key for api_certfile
               api_cafile=                   CA bundle that verifies client certificates over TCP
               api_open=false                allow unauthenticated API access over TCP
+              api_client_timeout=30         seconds after which a slow API client is disconnected; read at startup
               verbosity=0                   any other value enables debug logging""";
 
     /// Print a text and exit with 0.

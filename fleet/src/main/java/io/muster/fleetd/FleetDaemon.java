@@ -3,6 +3,8 @@ package io.muster.fleetd;
 import io.muster.fleetd.api.ApiServer;
 import io.muster.fleetd.machine.DBusSystemd;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.process.Signals;
+import io.muster.keyspace.server.process.StandardOutput;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,11 +24,13 @@ public final class FleetDaemon {
     private FleetDaemon() {}
 
     public static void main(String[] arguments) throws InterruptedException {
+        StandardOutput output = StandardOutput.install(true);
         RunningNode node;
         try {
             switch (DaemonCommand.parse(List.of(arguments))) {
                 case DaemonCommand.Print print -> {
                     System.out.println(print.text());
+                    System.exit(output.exitCode(0));
                     return;
                 }
                 case DaemonCommand.Run run -> node = start(run.config(), System.getenv());

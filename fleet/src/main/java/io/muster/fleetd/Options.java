@@ -138,6 +138,10 @@ record Options(Map<String, String> given) {
         return seconds("etcd_request_timeout", 1);
     }
 
+    Duration apiClientTimeout() {
+        return seconds("api_client_timeout", 30);
+    }
+
     Duration engineReconcileInterval() {
         return seconds("engine_reconcile_interval", 2);
     }

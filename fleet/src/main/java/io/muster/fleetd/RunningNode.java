@@ -57,6 +57,7 @@ final class RunningNode {
         Options options = source.read();
         this.turn = turn(options, machine(options, ""));
         this.api = new ApiServer(turn.node.api(options.tokenLimit()), options.access());
+        api.clientTimeout(options.apiClientTimeout());
         options.ignored().forEach(LOG::warn);
     }
 

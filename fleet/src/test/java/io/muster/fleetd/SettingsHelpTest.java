@@ -33,6 +33,7 @@ class SettingsHelpTest {
                 options.engineReconcileInterval(),
                 options.unitsDirectory(),
                 options.tokenLimit(),
+                options.apiClientTimeout(),
                 options.access());
     }
 }

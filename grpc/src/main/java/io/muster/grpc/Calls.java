@@ -10,11 +10,18 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
+import io.muster.admission.RouteTable;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -32,20 +39,44 @@ final class Calls extends HandlerRegistry {
         }
     };
 
-    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    static final String MALFORMED = "the request is not a valid message for this method";
+
+    private static final String POST = "POST";
+    private static final int PAUSE_SECONDS = 1;
+
+    // No method checks credentials.
+    private final RouteTable<String, ServerMethodDefinition<?, ?>> methods =
+            new RouteTable<>("grpc", Set.of(Audience.ANYONE, Audience.TOKEN_HOLDERS));
+    private final GrpcPort.Limits limits;
     private final Entrance entrance;
     private final String otherwise;
 
-    Calls(Services services, Entrance entrance) {
+    Calls(Services services, GrpcPort.Limits limits, Entrance entrance) {
+        this.limits = limits;
         this.entrance = entrance;
         this.otherwise = services.otherwise();
-        services.offers().forEach(offer -> methods.put(offer.method().name(), definition(offer)));
+        for (Services.Offer<?, ?> offer : services.offers()) {
+            Route route =
+                    new Route(POST, "/" + offer.method().name(), offer.audience(), Body.flat(limits.messageBytes()));
+            methods.add(route, definition(offer));
+        }
     }
 
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
-        ServerMethodDefinition<?, ?> known = methods.get(name);
-        return known == null ? unknown(name) : known;
+        var known = methods.find(POST, "/" + name, name);
+        return known == null ? unknown(name) : known.target();
+    }
+
+    boolean isUnary(String path) {
+        var known = methods.find(POST, path, path);
+        return known != null && known.target().getMethodDescriptor().getType() == MethodType.UNARY;
+    }
+
+    /// Delays the end of a stream, because etcd's client reopens it within milliseconds.
+    static void afterPause(Runnable end) {
+        CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS, Runnable::run)
+                .execute(end);
     }
 
     static void refuse(ServerCall<?, ?> call, Refusal refusal) {
@@ -63,27 +94,46 @@ final class Calls extends HandlerRegistry {
         }));
     }
 
-    private <Q extends MessageLite, A extends MessageLite> ServerMethodDefinition<Q, A> definition(
+    private <Q extends MessageLite, A extends MessageLite> ServerMethodDefinition<Optional<Q>, A> definition(
             Services.Offer<Q, A> offer) {
         return switch (offer) {
             case Services.Single<Q, A> single ->
                 ServerMethodDefinition.create(
                         descriptor(single.method(), MethodType.UNARY),
-                        handler(false, (call, caller) -> new SingleCall<>(call, caller, single.server())));
+                        handler(false, (call, caller) -> new SingleCall<>(call, caller, limits, single.server())));
             case Services.Streaming<Q, A> streaming ->
                 ServerMethodDefinition.create(
                         descriptor(streaming.method(), MethodType.BIDI_STREAMING),
-                        handler(true, (call, caller) -> new StreamCall<>(call, caller, streaming.server())));
+                        handler(true, (call, caller) -> new StreamCall<>(call, caller, limits, streaming.server())));
         };
     }
 
-    private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Q, A> descriptor(
+    private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Optional<Q>, A> descriptor(
             Method<Q, A> method, MethodType type) {
         return MethodDescriptor.newBuilder(
-                        ProtoLiteUtils.marshaller(method.question()), ProtoLiteUtils.marshaller(method.answer()))
+                        new Requests<>(ProtoLiteUtils.marshaller(method.question())),
+                        ProtoLiteUtils.marshaller(method.answer()))
                 .setType(type)
                 .setFullMethodName(method.name())
                 .build();
+    }
+
+    /// Parses a malformed request as empty. gRPC would log a stack trace for each.
+    private record Requests<Q>(MethodDescriptor.Marshaller<Q> messages)
+            implements MethodDescriptor.Marshaller<Optional<Q>> {
+        @Override
+        public InputStream stream(Optional<Q> request) {
+            return messages.stream(request.orElseThrow());
+        }
+
+        @Override
+        public Optional<Q> parse(InputStream stream) {
+            try {
+                return Optional.of(messages.parse(stream));
+            } catch (StatusRuntimeException e) {
+                return Optional.empty();
+            }
+        }
     }
 
     private interface Opening<Q, A> {
@@ -99,7 +149,7 @@ final class Calls extends HandlerRegistry {
             String method = call.getMethodDescriptor().getFullMethodName();
             return switch (entrance.enter(caller, method, stream)) {
                 case Entrance.Entry.Rejected rejected -> {
-                    refuse(call, rejected.refusal());
+                    reject(call, stream, rejected);
                     yield new ServerCall.Listener<>() {};
                 }
                 case Entrance.Entry.Admitted admitted -> {
@@ -114,6 +164,23 @@ final class Calls extends HandlerRegistry {
                 }
             };
         };
+    }
+
+    private static void reject(ServerCall<?, ?> call, boolean stream, Entrance.Entry.Rejected rejected) {
+        GrpcConnection connection = connection(call);
+        connection.callBegins();
+        Runnable end = () -> {
+            refuse(call, rejected.refusal());
+            connection.callEnds();
+            if (rejected.disconnect()) {
+                connection.shutDown();
+            }
+        };
+        if (stream) {
+            afterPause(end);
+        } else {
+            end.run();
+        }
     }
 
     private static GrpcConnection connection(ServerCall<?, ?> call) {

@@ -16,6 +16,7 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
@@ -41,15 +42,19 @@ final class EndPointChannel extends AbstractChannel {
             return option.equals(ChannelOption.SO_KEEPALIVE) || super.setOption(option, value);
         }
     };
+    private final Function<Channel, ConnectionGuard> guards;
+    private @Nullable ConnectionGuard guard;
     private @Nullable ByteBuf first;
     private boolean awaitsInput;
     private boolean writes;
     private volatile boolean open = true;
 
     /// @param first what the client has sent already
-    EndPointChannel(Channel parent, GrpcConnection connection, byte[] first) {
+    EndPointChannel(
+            Channel parent, GrpcConnection connection, byte[] first, Function<Channel, ConnectionGuard> guards) {
         super(parent, ChannelNumber.next());
         this.connection = connection;
+        this.guards = guards;
         this.endPoint = connection.getEndPoint();
         this.first = Unpooled.wrappedBuffer(first);
     }
@@ -101,6 +106,9 @@ final class EndPointChannel extends AbstractChannel {
     @Override
     protected void doClose() {
         open = false;
+        if (guard != null) {
+            guard.close();
+        }
         if (first != null) {
             first.release();
             first = null;
@@ -159,18 +167,21 @@ final class EndPointChannel extends AbstractChannel {
     }
 
     private void readAll() {
+        if (!open) {
+            return;
+        }
         awaitsInput = false;
         boolean ended = false;
         if (first != null) {
             ByteBuf head = first;
             first = null;
-            pipeline().fireChannelRead(head);
+            deliver(head);
         }
         for (int i = 0; i < READS_AT_ONCE && open && !ended; i++) {
             ByteBuf input = alloc().ioBuffer(READ_BYTES);
             int filled = fill(input);
             if (filled > 0) {
-                pipeline().fireChannelRead(input.writerIndex(filled));
+                deliver(input.writerIndex(filled));
                 continue;
             }
             input.release();
@@ -178,8 +189,24 @@ final class EndPointChannel extends AbstractChannel {
             break;
         }
         pipeline().fireChannelReadComplete();
+        countUnsent();
         if (ended) {
             unsafe().close(voidPromise());
+        }
+    }
+
+    private void deliver(ByteBuf input) {
+        if (guard == null) {
+            guard = guards.apply(this);
+        }
+        guard.received(input);
+        pipeline().fireChannelRead(input);
+    }
+
+    private void countUnsent() {
+        ChannelOutboundBuffer out = unsafe().outboundBuffer();
+        if (guard != null && out != null) {
+            guard.unsent(writes ? out.totalPendingWriteBytes() : 0);
         }
     }
 
@@ -226,16 +253,9 @@ final class EndPointChannel extends AbstractChannel {
         public void succeeded() {
             if (eventLoop().inEventLoop()) {
                 done();
-                return;
+            } else {
+                onEventLoop(this::done, endPoint::close);
             }
-            onEventLoop(
-                    () -> {
-                        done();
-                        if (unsafe() instanceof Accepted accepted) {
-                            accepted.goOn();
-                        }
-                    },
-                    endPoint::close);
         }
 
         @Override
@@ -249,10 +269,16 @@ final class EndPointChannel extends AbstractChannel {
         }
 
         private void done() {
-            writes = false;
+            // Removing bytes makes Netty flush, and a write from there would send the removed buffers again.
             if (open) {
                 out.removeBytes(bytes);
             }
+            writes = false;
+            // Does nothing within doWrite, which continues by itself.
+            if (unsafe() instanceof Accepted accepted) {
+                accepted.goOn();
+            }
+            countUnsent();
         }
     }
 }

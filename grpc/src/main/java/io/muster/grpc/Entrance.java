@@ -18,6 +18,8 @@ public interface Entrance {
         record Admitted(IntConsumer end) implements Entry {}
 
         /// The call is refused.
-        record Rejected(Refusal refusal) implements Entry {}
+        ///
+        /// @param disconnect whether every call on this connection would be, so that the client needs a new one
+        record Rejected(Refusal refusal, boolean disconnect) implements Entry {}
     }
 }

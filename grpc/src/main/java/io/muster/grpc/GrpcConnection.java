@@ -122,6 +122,14 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
         getEndPoint().fillInterested(this);
     }
 
+    /// Sends GOAWAY, and closes the connection when its calls have ended.
+    void shutDown() {
+        EndPointChannel open = channel;
+        if (open != null) {
+            var _ = open.close();
+        }
+    }
+
     Address address() {
         return address;
     }

@@ -1,5 +1,7 @@
 package io.muster.grpc;
 
+import io.muster.admission.Budget;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -22,12 +24,25 @@ public final class GrpcPort implements AutoCloseable {
     private @Nullable CompletableFuture<GrpcServer> running;
     private boolean closed;
 
-    /// The limits of one connection.
+    /// The limits of the port.
     ///
     /// @param headerBytes the largest head of a call
     /// @param messageBytes the largest message of a client
-    /// @param calls the most calls at once
-    public record Limits(int headerBytes, int messageBytes, int calls) {}
+    /// @param calls the most calls at once on one connection
+    /// @param callBytes the budget for the fixed cost of open calls
+    /// @param bodyBytes the budget for requests, from their first byte until they are served
+    /// @param responseBytes the budget for responses, until the socket has accepted them
+    /// @param timeout how long a client may take to complete a frame or a message, or read nothing
+    /// @param onTimeout counts a client that took longer
+    public record Limits(
+            int headerBytes,
+            int messageBytes,
+            int calls,
+            Budget callBytes,
+            Budget bodyBytes,
+            Budget responseBytes,
+            Duration timeout,
+            Runnable onTimeout) {}
 
     /// @param services called when the server starts
     /// @param entrance what every call passes first

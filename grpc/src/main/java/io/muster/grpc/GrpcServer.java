@@ -27,7 +27,8 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
         // Otherwise the log has a stack trace for each fault of a client. What remains are faults of ours.
         Logger library = Logger.getLogger("io.grpc");
         library.setLevel(Level.SEVERE);
-        HandOver door = new HandOver();
+        Calls calls = new Calls(services, limits, entrance);
+        HandOver door = new HandOver(channel -> new ConnectionGuard(channel, limits, calls::isUnary));
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(),
                 new DefaultThreadFactory("grpc", true),
@@ -37,7 +38,7 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .directExecutor()
-                .fallbackHandlerRegistry(new Calls(services, entrance))
+                .fallbackHandlerRegistry(calls)
                 .permitKeepAliveTime(PING_SECONDS_MIN, TimeUnit.SECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 // Jetty and TCP notice who is gone; each timer here would take memory.

@@ -1,20 +1,27 @@
 package io.muster.grpc;
 
 import io.netty.channel.AbstractServerChannel;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelId;
 import io.netty.channel.DefaultChannelConfig;
 import io.netty.channel.EventLoop;
 import io.netty.channel.local.LocalAddress;
 import java.net.SocketAddress;
+import java.util.function.Function;
 
 /// The place where Netty's server gets its connections. It listens nowhere, for Jetty accepts them.
 final class HandOver extends AbstractServerChannel {
     static final SocketAddress ADDRESS = new LocalAddress("behind a port of Jetty's");
 
     private final ChannelConfig config = new DefaultChannelConfig(this);
+    private final Function<Channel, ConnectionGuard> guards;
     private volatile boolean open = true;
     private volatile boolean bound;
+
+    HandOver(Function<Channel, ConnectionGuard> guards) {
+        this.guards = guards;
+    }
 
     @Override
     protected ChannelId newId() {
@@ -24,7 +31,7 @@ final class HandOver extends AbstractServerChannel {
     /// Passes a connection to the server. May be called on any thread.
     void accept(GrpcConnection connection, byte[] first) {
         eventLoop().execute(() -> {
-            EndPointChannel channel = new EndPointChannel(this, connection, first);
+            EndPointChannel channel = new EndPointChannel(this, connection, first, guards);
             pipeline().fireChannelRead(channel);
             pipeline().fireChannelReadComplete();
         });

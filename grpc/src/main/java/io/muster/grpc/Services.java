@@ -1,6 +1,7 @@
 package io.muster.grpc;
 
 import com.google.protobuf.MessageLite;
+import io.muster.admission.Audience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -14,14 +15,17 @@ public final class Services {
     /// A method and who serves it.
     sealed interface Offer<Q extends MessageLite, A extends MessageLite> {
         Method<Q, A> method();
+
+        Audience audience();
     }
 
     record Single<Q extends MessageLite, A extends MessageLite>(
-            Method<Q, A> method, BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server)
+            Method<Q, A> method, Audience audience, BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server)
             implements Offer<Q, A> {}
 
     record Streaming<Q extends MessageLite, A extends MessageLite>(
-            Method<Q, A> method, BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) implements Offer<Q, A> {}
+            Method<Q, A> method, Audience audience, BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server)
+            implements Offer<Q, A> {}
 
     /// @param otherwise what a client reads that calls any other method
     public Services(String otherwise) {
@@ -32,15 +36,15 @@ public final class Services {
     ///
     /// @param server its stage must not fail
     public <Q extends MessageLite, A extends MessageLite> Services single(
-            Method<Q, A> method, BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server) {
-        offers.add(new Single<>(method, server));
+            Method<Q, A> method, Audience audience, BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server) {
+        offers.add(new Single<>(method, audience, server));
         return this;
     }
 
     /// Adds a method with a stream both ways.
     public <Q extends MessageLite, A extends MessageLite> Services stream(
-            Method<Q, A> method, BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
-        offers.add(new Streaming<>(method, server));
+            Method<Q, A> method, Audience audience, BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
+        offers.add(new Streaming<>(method, audience, server));
         return this;
     }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletionStage;
 ///
 /// @param <Q> the type of the client's messages
 public interface Stream<Q> {
-    /// Takes a message. It must not block. The next one comes when the stage is complete; it must not fail.
+    /// Takes a message. It must not block. The next one comes when the stage is complete.
     CompletionStage<Void> take(Q message);
 
     /// Hears that the call is over, whoever ended it. Called once.
@@ -18,5 +18,9 @@ public interface Stream<Q> {
     interface Answers<A> {
         /// Sends a message. A client that hardly reads loses its call.
         void send(A message);
+
+        /// Drops unsent messages, and ends the call with UNAVAILABLE after a pause. etcd's client then resumes its
+        /// watches; after any other end, etcd's discovery starts a new watch at once.
+        void abort(String reason);
     }
 }

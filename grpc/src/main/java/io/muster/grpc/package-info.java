@@ -3,6 +3,9 @@
 /// Jetty accepts, decrypts and counts a connection (`GrpcPort`). gRPC's server, which is built on Netty, sees it as one
 /// of its own (`EndPointChannel`). Other modules see messages, futures and refusals here (`Services`), and neither
 /// gRPC's library nor Netty.
+///
+/// Every method gets the rules of `io.muster.admission`. `ConnectionGuard` and `StreamGuard` apply the client timeout
+/// and count frames against the budgets; `SingleCall` and `StreamCall` count parsed requests and unsent responses.
 @NullMarked
 package io.muster.grpc;
 

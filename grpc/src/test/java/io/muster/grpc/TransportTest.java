@@ -1,91 +1,178 @@
 package io.muster.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
-import com.google.protobuf.Int64Value;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
+import io.muster.keyspace.fixture.TestAuthority;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// Every byte reaches a real gRPC client, with random message sizes, bursts and closed flow-control windows.
+/// Every byte travels between a real gRPC client and the port, in bursts of random messages that a relay splits into
+/// random writes.
+@Tag("integration")
+@ParameterizedClass(name = "seed {0}, TLS {1}")
+@CsvSource({"1, false", "2, false", "3, true", "4, true"})
 class TransportTest {
-    private static final Method<Int64Value, BytesValue> BURST =
-            new Method<>("test.Transport/Burst", Int64Value.getDefaultInstance(), BytesValue.getDefaultInstance());
-    private static final int BURSTS = 25;
+    private static final TestAuthority CA = new TestAuthority("test");
+    private static final int BURSTS = 8;
     private static final int BURST_MESSAGES_MAX = 1000;
     // below the limit for unread bytes, at which the server ends the call
     private static final int BURST_BYTES = 400 << 10;
-    private static final int TIMEOUT_SECONDS = 30;
+    private static final int LARGE_WINDOW = 16 << 20;
 
-    private final Semaphore burstsSent = new Semaphore(0);
+    private final long seed;
+    private final boolean tls;
+    private final Random random;
     private final BlockingQueue<BytesValue> received = new LinkedBlockingQueue<>();
 
-    @ParameterizedTest(name = "seed {0}")
-    @ValueSource(longs = {1, 2, 3, 4})
-    void everyByteArrives(long seed) throws Exception {
-        Random random = new Random(seed);
-        Services services = new Services("").stream(BURST, (responses, _) -> new BurstSender(responses, burstsSent));
-        try (TestPort port = TestPort.start(services)) {
-            ManagedChannel channel = NettyChannelBuilder.forAddress(port.address())
-                    .usePlaintext()
-                    .flowControlWindow(1 << random.nextInt(14, 20))
-                    .build();
-            try {
-                ClientCall<Int64Value, BytesValue> call = start(channel);
-                for (int burst = 0; burst < BURSTS; burst++) {
-                    receiveBurst(call, random);
-                }
-            } finally {
-                channel.shutdownNow();
+    @TempDir
+    private Path directory;
+
+    private TestPort port;
+    private ChoppingRelay relay;
+    private final List<ManagedChannel> channels = new ArrayList<>();
+
+    TransportTest(long seed, boolean tls) {
+        this.seed = seed;
+        this.tls = tls;
+        this.random = new Random(seed);
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        port = new TestPort(8 << 20, Duration.ofHours(1), tls ? CA.issue("server", "EC") : null);
+        relay = new ChoppingRelay(port.address(), seed);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        try (TestPort _ = port) {
+            channels.forEach(ManagedChannel::shutdownNow);
+            relay.close();
+            port.awaitEmptyBudgets();
+        }
+    }
+
+    @Test
+    void responsesArriveAfterAClosedWindow() throws Exception {
+        ClientCall<BytesValue, BytesValue> call = call(1 << random.nextInt(12, 17));
+        TestPort.Served server = port.nextStream();
+        for (int i = 0; i < BURSTS; i++) {
+            List<BytesValue> burst = burst();
+            // The client requests nothing until the server has sent everything.
+            burst.forEach(server.responses()::send);
+            receive(call, burst);
+        }
+    }
+
+    @Test
+    void responsesArriveAfterAStalledSocket() throws Exception {
+        ClientCall<BytesValue, BytesValue> call = call(LARGE_WINDOW);
+        TestPort.Served server = port.nextStream();
+        for (int i = 0; i < BURSTS / 2; i++) {
+            relay.stall();
+            List<BytesValue> burst = new ArrayList<>(burst());
+            burst.add(random.nextInt(burst.size()), message(BURST_BYTES));
+            burst.forEach(server.responses()::send);
+            TestPort.await("a full socket", port::waitsForSocket);
+            relay.resume();
+            receive(call, burst);
+        }
+    }
+
+    @Test
+    void requestsArriveAfterAClosedWindowOrAStalledSocket() throws Exception {
+        ClientCall<BytesValue, BytesValue> call = call(LARGE_WINDOW);
+        TestPort.Served server = port.nextStream();
+        for (int i = 0; i < BURSTS; i++) {
+            boolean stalls = i % 2 == 1;
+            if (stalls) {
+                relay.stall();
+            }
+            List<BytesValue> burst = new ArrayList<>(burst());
+            burst.add(random.nextInt(1, burst.size() + 1), message(BURST_BYTES));
+            burst.forEach(call::sendMessage);
+            if (!stalls) {
+                // The server reads one message, and then nothing until the test takes that.
+                TestPort.await(
+                        "a filling window", () -> port.limits().bodyBytes().used() > 24 << 10);
+            }
+            relay.resume();
+            for (BytesValue message : burst) {
+                assertEquals(message, server.next(), "burst " + i);
             }
         }
     }
 
-    private void receiveBurst(ClientCall<Int64Value, BytesValue> call, Random random) throws InterruptedException {
-        long seed = random.nextLong();
-        call.sendMessage(Int64Value.of(seed));
-        // The client requests nothing until the server has sent everything, so a large burst closes the window.
-        assertTrue(burstsSent.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS), "the server sends burst " + seed);
-        List<BytesValue> expected = burst(seed);
+    @Test
+    void burstsCrossInBothDirections() throws Exception {
+        ClientCall<BytesValue, BytesValue> call = call(1 << random.nextInt(12, 20));
+        TestPort.Served server = port.nextStream();
+        call.request(Integer.MAX_VALUE);
+        for (int i = 0; i < BURSTS; i++) {
+            List<BytesValue> burst = burst();
+            burst.forEach(call::sendMessage);
+            for (int echoed = 0; echoed < burst.size(); echoed++) {
+                server.responses().send(server.next());
+            }
+            for (BytesValue message : burst) {
+                assertEquals(message, TestPort.poll(received), "burst " + i);
+            }
+        }
+    }
+
+    private void receive(ClientCall<BytesValue, BytesValue> call, List<BytesValue> burst) throws InterruptedException {
         int requested = 0;
-        for (int i = 0; i < expected.size(); i++) {
+        for (int i = 0; i < burst.size(); i++) {
             if (i == requested) {
-                int more = 1 + random.nextInt(expected.size() - i);
+                int more = 1 + random.nextInt(burst.size() - i);
                 call.request(more);
                 requested += more;
             }
-            assertEquals(
-                    expected.get(i),
-                    received.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS),
-                    "message " + i + " of burst " + seed);
+            assertEquals(burst.get(i), TestPort.poll(received), "message " + i);
         }
     }
 
-    private ClientCall<Int64Value, BytesValue> start(ManagedChannel channel) {
-        MethodDescriptor<Int64Value, BytesValue> method = MethodDescriptor.newBuilder(
-                        ProtoLiteUtils.marshaller(BURST.question()), ProtoLiteUtils.marshaller(BURST.answer()))
-                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                .setFullMethodName(BURST.name())
+    private ClientCall<BytesValue, BytesValue> call(int window) throws Exception {
+        Path ca = directory.resolve("ca.pem");
+        CA.write(ca);
+        ChannelCredentials credentials = tls
+                ? TlsChannelCredentials.newBuilder().trustManager(ca.toFile()).build()
+                : InsecureChannelCredentials.create();
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", relay.port(), credentials)
+                .flowControlWindow(window)
                 .build();
-        ClientCall<Int64Value, BytesValue> call = channel.newCall(method, CallOptions.DEFAULT);
+        channels.add(channel);
+        MethodDescriptor.Marshaller<BytesValue> bytes = ProtoLiteUtils.marshaller(BytesValue.getDefaultInstance());
+        ClientCall<BytesValue, BytesValue> call = channel.newCall(
+                MethodDescriptor.newBuilder(bytes, bytes)
+                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                        .setFullMethodName(TestPort.STREAM.name())
+                        .build(),
+                CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
@@ -97,33 +184,20 @@ class TransportTest {
         return call;
     }
 
-    private static List<BytesValue> burst(long seed) {
-        Random random = new Random(seed);
+    private List<BytesValue> burst() {
         int sizeLimit = 1 << random.nextInt(3, 18);
         int count = 1 + random.nextInt(BURST_MESSAGES_MAX);
         List<BytesValue> messages = new ArrayList<>();
-        int total = 0;
-        while (messages.size() < count && total < BURST_BYTES) {
-            byte[] bytes = new byte[random.nextInt(sizeLimit)];
-            random.nextBytes(bytes);
-            messages.add(BytesValue.of(ByteString.copyFrom(bytes)));
-            total += bytes.length;
+        for (int total = 0; messages.size() < count && total < BURST_BYTES; ) {
+            messages.add(message(random.nextInt(sizeLimit)));
+            total += messages.getLast().getSerializedSize();
         }
         return messages;
     }
 
-    /// Responds to each seed with its burst.
-    private record BurstSender(Stream.Answers<BytesValue> responses, Semaphore sent) implements Stream<Int64Value> {
-        @Override
-        public CompletionStage<Void> take(Int64Value seed) {
-            burst(seed.getValue()).forEach(responses::send);
-            sent.release();
-            return CompletableFuture.allOf();
-        }
-
-        @Override
-        public void close() {
-            // holds no resources
-        }
+    private BytesValue message(int size) {
+        byte[] bytes = new byte[size];
+        random.nextBytes(bytes);
+        return BytesValue.of(ByteString.copyFrom(bytes));
     }
 }

@@ -61,8 +61,10 @@ final class ClusterLock {
         }
     }
 
+    /// Creates a missing lock, as locksmith does and FleetLock must not.
     LockOutcome release(String machine) throws CommandFailure {
-        return await(lock.release(machine));
+        LockOutcome status = status();
+        return status instanceof LockOutcome.Done ? await(lock.release(machine)) : status;
     }
 
     LockOutcome resize(int places) throws CommandFailure {

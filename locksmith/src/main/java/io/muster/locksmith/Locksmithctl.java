@@ -4,8 +4,8 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
+import io.muster.keyspace.server.process.StandardOutput;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -30,11 +30,10 @@ public final class Locksmithctl {
 
     public static void main(String[] args) {
         Machine machine = new Machine(Path.of("/"), System.getenv());
-        var out = new PrintStream(System.out, false, StandardCharsets.UTF_8);
-        int code = run(List.of(args), System.getenv(), machine, out, System.err);
-        out.flush();
+        StandardOutput output = StandardOutput.install(true);
+        int code = run(List.of(args), System.getenv(), machine, System.out, System.err);
         // `exit` would first look for a logger
-        Runtime.getRuntime().halt(code);
+        Runtime.getRuntime().halt(output.exitCode(code));
     }
 
     /// Runs one command line.

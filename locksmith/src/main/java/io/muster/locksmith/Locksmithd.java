@@ -4,6 +4,7 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
+import io.muster.keyspace.server.process.StandardOutput;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,9 @@ public final class Locksmithd {
 
     public static void main(String[] args) throws InterruptedException {
         Map<String, String> environment = System.getenv();
-        System.exit(run(List.of(args), environment, new Machine(Path.of("/"), environment), System.out, System.err));
+        StandardOutput output = StandardOutput.install(true);
+        int code = run(List.of(args), environment, new Machine(Path.of("/"), environment), System.out, System.err);
+        System.exit(output.exitCode(code));
     }
 
     /// Runs the daemon. Returns an exit code only if it does not start.

@@ -59,6 +59,12 @@ class LocksmithctlTest {
     }
 
     @Test
+    void unlockCreatesAMissingLock() {
+        assertEquals(Told.failure("Error unlocking: holder does not exist"), run("unlock"));
+        assertTrue(member.requests().stream().anyMatch(request -> request.startsWith("PUT /v2/keys/coreos.com/")));
+    }
+
+    @Test
     void eachGroupHasALock() {
         assertEquals(Told.silent(), run("--group", "a b/c", "lock"));
         assertEquals("Available: 1\nMax: 1\n", run("status").out());

@@ -2,6 +2,7 @@ package io.muster.agent;
 
 import io.muster.cloudconfig.schema.Explanation;
 import io.muster.cloudconfig.schema.JsonSchema;
+import io.muster.keyspace.server.process.StandardOutput;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -37,12 +38,13 @@ final class CheckCommands {
     }
 
     public static void main(String[] args) {
+        StandardOutput output = StandardOutput.install(true);
         PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, false, StandardCharsets.UTF_8);
         int status = run(List.of(args), out, err);
         out.flush();
         err.flush();
-        System.exit(status);
+        System.exit(output.exitCode(status));
     }
 
     /// Whether a command line names one of these commands.

@@ -23,17 +23,7 @@ final class MemberEnvironment {
             EnvironmentFile=-/etc/default/%p
             """;
 
-    private static final List<String> PATHS = List.of(
-            "ETCD_DATA_DIR",
-            "ETCD_WAL_DIR",
-            "ETCD_CA_FILE",
-            "ETCD_CERT_FILE",
-            "ETCD_KEY_FILE",
-            "ETCD_TRUSTED_CA_FILE",
-            "ETCD_PEER_CA_FILE",
-            "ETCD_PEER_CERT_FILE",
-            "ETCD_PEER_KEY_FILE",
-            "ETCD_PEER_TRUSTED_CA_FILE");
+    private static final String PATHS = "ETCD_(.*_(DIR|FILE)|DISCOVERY_(CERT|KEY|CACERT))";
 
     private MemberEnvironment() {}
 
@@ -53,10 +43,9 @@ final class MemberEnvironment {
             variables.put("ETCD_COMPAT", "0.4");
         }
         variables.putAll(ServiceEnvironment.of(texts, specifiers, root::read));
-        for (String path : PATHS) {
-            String value = variables.get(path);
-            if (value != null) {
-                variables.put(path, root.resolve(value).toString());
+        for (Map.Entry<String, String> variable : variables.entrySet()) {
+            if (variable.getKey().matches(PATHS) && !variable.getValue().isEmpty()) {
+                variable.setValue(root.resolve(variable.getValue()).toString());
             }
         }
         return variables;

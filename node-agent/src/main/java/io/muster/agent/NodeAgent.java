@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import io.muster.keyspace.server.process.ProductVersion;
+import io.muster.keyspace.server.process.StandardOutput;
 import io.muster.keyspace.server.process.StartFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -34,6 +35,7 @@ public final class NodeAgent {
     private NodeAgent() {}
 
     public static void main(String[] args) {
+        StandardOutput output = StandardOutput.install(true);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
         int status = System.getProperty("muster.program", "node-agent").equals(CoreosCloudinit.NAME)
@@ -42,7 +44,7 @@ public final class NodeAgent {
         out.flush();
         err.flush();
         if (!Thread.currentThread().isInterrupted()) {
-            System.exit(status);
+            System.exit(output.exitCode(status));
         }
     }
 

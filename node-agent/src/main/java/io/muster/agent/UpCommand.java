@@ -160,6 +160,11 @@ final class UpCommand implements Callable<Integer> {
             throw new CommandFailed(run.failure().get() + "; nothing was changed");
         }
         Map<String, String> variables = MemberEnvironment.of(member, disk, machine.state());
+        if (!variables.getOrDefault("ETCD_CONFIG_FILE", "").isEmpty()) {
+            throw new CommandFailed(
+                    "the member's unit sets ETCD_CONFIG_FILE, whose paths and ports cannot be moved below " + folder
+                            + "; use ETCD_* variables instead, or run etcd --config-file; nothing was changed");
+        }
         return ServerConfig.parse(List.of(), ports == null ? variables : ports.move(variables));
     }
 

@@ -109,6 +109,23 @@ class UpTest {
     }
 
     @Test
+    void configFileIsRefusedBecauseItsPathsAreOutsideTheFolder() throws IOException {
+        Files.writeString(file, LONE + """
+                write_files:
+                  - path: /etc/systemd/system/etcd2.service.d/30-file.conf
+                    content: |
+                      [Service]
+                      Environment=ETCD_CONFIG_FILE=/etc/etcd.yml
+                """);
+
+        Agent agent = Agent.run(up(port));
+
+        assertEquals(1, agent.exitCode());
+        assertTrue(agent.errors().contains("sets ETCD_CONFIG_FILE"), agent.errors());
+        assertFalse(Files.exists(root));
+    }
+
+    @Test
     void aTokenThatIsNotFilledInIsOneLine() throws IOException {
         Files.writeString(file, "#cloud-config\ncoreos:\n  etcd2:\n    discovery: http://d.example/<token>\n");
 

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -102,6 +103,43 @@ class ArchitectureTest {
         forbid(not(edges), resideInAnyPackage("org.eclipse.jetty..", "io.javalin.."));
     }
 
+    /// Only the admission path may start a server, handle a request before its route, or read a body.
+    @Test
+    void requestsTakeTheAdmissionPath() {
+        String fleet = "io\\.muster\\.fleetd\\.api\\.";
+        String web = SERVER + "web\\.";
+        forbidCalls(
+                not(nameMatching(web + "RequestBody|" + fleet + "Bodies|" + SERVER + "(webclient|proxy)\\..*")),
+                "org\\.eclipse\\.jetty\\.(server\\.Request\\.(read|demand|asInputStream|getParameters\\w*)"
+                        + "|io\\.Content\\$Source\\.\\w+|io\\.Content\\.copy|server\\.FormFields\\.\\w+)");
+        forbidCalls(resideInAnyPackage(SERVER + "proxy"), "org\\.eclipse\\.jetty\\.server\\.Request\\.(read|demand)");
+        forbidCalls(
+                not(nameMatching(web + "WorkerRoute")),
+                "io\\.javalin\\.(config\\.RoutesConfig|router\\.\\w+)\\.(?!exception$).*");
+        assertEquals(
+                Set.of("ApiServer", "ClientApi", "DiscoveryServer", "MonitoringPort", "PeerListener", "ProxyPort"),
+                names(type -> type.getAccessesFromSelf().stream()
+                        .map(access -> access.getTargetOwner().getName() + "." + access.getName())
+                        .anyMatch(
+                                Set.of("io.javalin.Javalin.create", "org.eclipse.jetty.server.Server.<init>")
+                                        ::contains)),
+                "a new port needs an EntryHandler, and an entry in AdmissionIT");
+        // Besides the two entries, these only count or reject requests.
+        assertEquals(
+                Set.of(
+                        "EntryHandler",
+                        "ApiServer",
+                        "ConnectionLimiter",
+                        "GracefulShutdown",
+                        "NewTokenLimiter",
+                        "NewTokenQueue",
+                        "RequestLimiter"),
+                names(type -> type.getMethods().stream()
+                        .anyMatch(method -> method.getName().equals("handle")
+                                && method.getFullName().contains("org.eclipse.jetty.server.Request"))),
+                "add a route instead of a handler");
+    }
+
     @Test
     void coresDoNoIo() {
         // a URI is only a value
@@ -153,6 +191,13 @@ class ArchitectureTest {
         assertEquals(
                 List.of(),
                 names.stream().filter(name -> seen.contains(name + "s")).toList());
+    }
+
+    private static Set<String> names(Predicate<JavaClass> wanted) {
+        return CLASSES.stream()
+                .filter(wanted)
+                .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""))
+                .collect(Collectors.toSet());
     }
 
     private static DescribedPredicate<JavaClass> in(String... modules) {

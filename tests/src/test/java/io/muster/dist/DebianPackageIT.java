@@ -79,37 +79,39 @@ class DebianPackageIT extends OnSystemdMachines {
         assertEquals("0", machine.shell("readlink /proc/[0-9]*/exe | grep -c /opt/muster || true"));
     }
 
-    /// Each takes the other's place, and what is left of the other is purged later.
+    /// Each takes the other's place and data, and what is left of the other is purged later.
     @Test
-    void debiansEtcdAndThePackageKeepTheirHandsOffEachOther(@TempDir Path directory) throws IOException {
-        machine.copy(Packed.download("etcd-server", directory), "/tmp/etcd-server.deb");
-        machine.shell("dpkg --install /tmp/etcd-server.deb");
-        awaitHealth(MEMBER);
+    void replacesDebiansEtcdAndIsReplacedByIt(@TempDir Path directory) throws IOException {
+        String write = "curl -sf -X PUT http://127.0.0.1:2379/v2/keys/kept -d value=theirs";
+        machine.copy(Packed.download("etcd-server", directory), "/root/etcd-server.deb");
+        machine.shell("dpkg --install /root/etcd-server.deb");
+        machine.shell(
+                "echo 'DAEMON_ARGS=\"--enable-v2 --listen-metrics-urls http://127.0.0.1:2381\"' >>/etc/default/etcd"
+                        + " && systemctl restart etcd.service");
+        machine.await(write, response -> response.contains("theirs"));
+        String settings = machine.shell("cat /etc/default/etcd");
 
-        machine.shell("dpkg --remove etcd-server");
-        String theirs = machine.shell("cd /var/lib/etcd && find default -type f | sort");
-        machine.shell("dpkg --install /tmp/muster.deb");
-        assertEquals("inactive", machine.shell("systemctl is-active etcd.service || true"));
-        machine.shell("systemctl start etcd.service");
-        etcdctl("set /kept 1", "1");
-        // where older packages kept it
-        machine.shell("systemctl stop etcd.service && mv /var/lib/muster-etcd/* /var/lib/etcd/"
-                + " && systemctl start etcd.service");
-        etcdctl("get /kept", "1");
-        assertEquals(theirs, machine.shell("cd /var/lib/etcd && find * -type f | sort"));
+        machine.shell("dpkg --remove etcd-server && dpkg --install /tmp/muster.deb </dev/null");
+        etcdctl("get /kept", "theirs");
+        etcdctl("set /added ours", "ours");
+        awaitHealth("http://127.0.0.1:2381/health");
+        etcdctl("member list | grep -c \"name=$(uname -n) \"", "1");
 
-        machine.shell("dpkg --purge etcd-server");
-        assertEquals("etcd", machine.shell("id -nu etcd"));
-        machine.shell("systemctl stop etcd.service && deluser --system etcd && systemctl start etcd.service");
-        etcdctl("get /kept", "1");
-        assertEquals("etcd", machine.shell("stat -c %U /var/lib/muster-etcd"));
+        machine.shell("dpkg --purge etcd-server && dpkg --install /tmp/muster.deb </dev/null");
+        assertEquals(settings, machine.shell("cat /etc/default/etcd"));
+        // the account comes back with another ID
+        machine.shell("systemctl stop etcd.service && id=$(id -u etcd) && deluser --system etcd"
+                + " && useradd --system --uid $id other");
+        machines.reboot(List.of(machine));
+        etcdctl("get /added", "ours");
 
-        machine.shell("dpkg --remove muster && dpkg --install /tmp/etcd-server.deb");
-        awaitHealth(MEMBER);
+        machine.shell("dpkg --remove muster && dpkg --force-confold --install /root/etcd-server.deb");
+        machine.await("curl -s http://127.0.0.1:2379/v2/keys/kept", response -> response.contains("theirs"));
         machine.shell("dpkg --purge muster && systemctl restart etcd.service");
         awaitHealth(MEMBER);
         assertEquals("etcd", machine.shell("stat -c %U /var/lib/etcd/default/member"));
         assertEquals("enabled", machine.shell("systemctl is-enabled etcd.service"));
+        assertEquals(settings, machine.shell("cat /etc/default/etcd"));
     }
 
     @Test
@@ -153,6 +155,13 @@ class DebianPackageIT extends OnSystemdMachines {
         assertEquals("core", machine.shell("stat -c %U /home/core"));
         assertEquals("core fleet systemd-journal", machine.shell("id -nG core | xargs -n1 | sort | xargs"));
         assertEquals(1, machine.exec("su", "core", "-c", "sudo -n true").exitCode());
+
+        machine.shell("systemctl start etcd.service");
+        etcdctl("set /kept 1", "1");
+        // where older packages kept the data
+        machine.shell("systemctl stop etcd.service && rm /var/lib/etcd && mv /var/lib/muster-etcd /var/lib/etcd"
+                + " && systemctl start etcd.service");
+        etcdctl("get /kept", "1");
 
         machine.shell("chmod 700 /home/core && systemd-tmpfiles --create muster.conf");
         assertEquals("700", machine.shell("stat -c %a /home/core"));

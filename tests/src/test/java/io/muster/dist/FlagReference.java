@@ -144,7 +144,7 @@ final class FlagReference {
         }
 
         HelpText v3 = ProgramHelp.etcdctl(Map.of("ETCDCTL_API", "3"), "--help");
-        blocks.add("### etcdctl snapshot");
+        blocks.add("### etcdctl with ETCDCTL_API=3");
         paragraph(v3.firstLine());
         usage(v3.section("Usage:").text());
         etcdctlOptions(v3);

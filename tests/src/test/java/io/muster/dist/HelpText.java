@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /// The `--help` output of a program, split into its parts.
 record HelpText(String text) {
-    private static final String NAMES = "(?<names>-[\\w-]+(?:, -[\\w-]+)?)";
+    private static final String NAMES = "(?<names>-[\\w.-]+(?:, -[\\w-]+)*)";
 
     /// `--name 'default'`, with the description on the next line.
     static final Pattern ETCD = layout(NAMES + "(?: '(?<value>.*)')?\\n +(?<about>.+)");

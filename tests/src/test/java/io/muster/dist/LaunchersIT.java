@@ -41,6 +41,21 @@ class LaunchersIT {
     }
 
     @Test
+    void checkConfigReadsTheFileAndMayUseGrpc() throws IOException {
+        Files.writeString(directory.resolve("etcd.yml"), "name: from-file");
+        Map<String, String> variables =
+                Map.of("ETCD_CONFIG_FILE", "etcd.yml", "MUSTER_JAVA_OPTS", "-XshowSettings:properties");
+
+        Command check =
+                Command.run(directory, variables, List.of(image.program("etcd").toString(), "--check-config"));
+
+        assertEquals(0, check.exitCode(), check.toString());
+        assertTrue(check.output().startsWith("member from-file: "), check.output());
+        assertTrue(check.errors().contains("/lib/grpc/"), "the file may hold a discovery token");
+        assertFalse(Files.exists(directory.resolve("from-file.etcd")));
+    }
+
+    @Test
     void aCopySaysWhatToDoWhereThePackageIsNotInstalled() throws IOException {
         Path folder = Files.createDirectories(directory.resolve("local/bin"));
         for (String name : List.of("etcd", "etcdctl", "node-agent", "discovery-server")) {

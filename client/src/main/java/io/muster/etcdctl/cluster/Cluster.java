@@ -5,6 +5,7 @@ import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.http.HttpExchange;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.etcdctl.http.TcpDialer;
+import io.muster.flags.Durations;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -71,7 +72,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
 
     /// The first answer of any member, whatever its content.
     public HttpResponse ask(HttpRequest request) throws ClusterUnavailable, CommandFailure {
-        return failover.ask(request, request.longPoll() ? Deadline.NONE : Deadline.in(totalTimeout));
+        return failover.ask(request, request.longPoll() ? Deadline.NONE : deadline(totalTimeout, request));
     }
 
     /// The answer of one member, without following redirects.
@@ -120,11 +121,17 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private HttpResponse exchange(Endpoint endpoint, HttpRequest request, Deadline allBefore)
             throws IOException, CommandFailure {
         try (HttpExchange exchange = new HttpExchange(dial(endpoint, allBefore))) {
-            Deadline headBefore = request.longPoll() ? Deadline.NONE : Deadline.in(timeout);
+            Deadline headBefore = request.longPoll() ? Deadline.NONE : deadline(timeout, request);
             String authorization = credentials == null ? "" : credentials.header();
             byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);
             return exchange.run(endpoint.authority(), bytes, headBefore, allBefore);
         }
+    }
+
+    // Sending, replicating and fsyncing a large value takes time: about 4 s are added per MiB.
+    private static Deadline deadline(Duration timeout, HttpRequest request) {
+        Duration extended = timeout.plusMillis(request.body().length() / 256);
+        return Deadline.in(extended.compareTo(Durations.GO_MAX) < 0 ? extended : timeout);
     }
 
     private Connection dial(Endpoint endpoint, Deadline deadline) throws MemberUnreachable, CommandFailure {

@@ -79,6 +79,14 @@ public final class Arguments {
         return parseDuration(text(flag)).orElseThrow();
     }
 
+    public Duration seconds(Flag flag) {
+        return parseSeconds(text(flag)).orElseThrow();
+    }
+
+    private static Optional<Duration> parseSeconds(String text) {
+        return Durations.parse(text.matches("[0-9.]+") ? text + "s" : text, Durations.GO_MAX);
+    }
+
     /// Accepts all that Go does: a sign, and zero without a unit. A negative timeout means the same as zero.
     private static Optional<Duration> parseDuration(String text) {
         boolean negative = text.startsWith("-");
@@ -102,6 +110,13 @@ public final class Arguments {
                 continue;
             }
             Flag flag = named(flags, scanner.name());
+            // As with getopt, a number may follow its letter directly: -w5.
+            Flag attached = flag == null && keepUnknown ? withAttachedNumber(flags, word) : null;
+            if (attached != null) {
+                check(attached, word.substring(2));
+                values.put(attached.name(), word.substring(2));
+                continue;
+            }
             boolean precedesProgram = !words.isEmpty() && words.size() == lastWord - 1;
             if (flag == null && (flagsFirst || precedesProgram) && keepUnknown) {
                 unknownFlags.add(words.size());
@@ -132,6 +147,11 @@ public final class Arguments {
         return null;
     }
 
+    private static @Nullable Flag withAttachedNumber(List<Flag> flags, String word) {
+        Flag flag = word.matches("-[a-zA-Z][0-9.].*") ? named(flags, word.substring(1, 2)) : null;
+        return flag != null && (flag.kind() == Flag.Kind.NUMBER || flag.kind() == Flag.Kind.SECONDS) ? flag : null;
+    }
+
     private static void check(Flag flag, String value) throws BadFlag {
         String wanted =
                 switch (flag.kind()) {
@@ -139,6 +159,7 @@ public final class Arguments {
                     case SWITCH -> Booleans.parse(value).isPresent() ? null : "true or false";
                     case NUMBER -> isNumber(value) ? null : "a whole number";
                     case DURATION -> parseDuration(value).isPresent() ? null : "a duration such as 5s or 500ms";
+                    case SECONDS -> parseSeconds(value).isPresent() ? null : "seconds such as 5 or 0.5";
                 };
         if (wanted != null) {
             String name = "-" + flag.name();

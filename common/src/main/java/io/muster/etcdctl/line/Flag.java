@@ -20,7 +20,9 @@ public record Flag(List<String> names, Kind kind, String defaultValue, String su
         /// A whole number, also in hexadecimal (`0x1f`) or octal (`017`).
         NUMBER,
         /// A duration such as `1s`, `500ms` or `1m30s`.
-        DURATION
+        DURATION,
+        /// Seconds such as `5` or `0.5`, or a duration.
+        SECONDS
     }
 
     public Flag {

@@ -3,6 +3,7 @@ package io.muster.discovery.edge;
 import io.muster.grpc.Code;
 import io.muster.grpc.Entrance;
 import io.muster.grpc.GrpcCaller;
+import io.muster.grpc.GrpcReply;
 import io.muster.grpc.Refusal;
 import io.muster.keyspace.server.web.ClientCounter;
 import io.muster.keyspace.server.web.PortUsage;
@@ -51,15 +52,17 @@ public final class CallEntrance implements Entrance {
         boolean tls = caller.connection().getEndPoint() instanceof SslConnection.SslEndPoint;
         IntConsumer report = outcome -> answered.accept(
                 new AnsweredCall(address, tls, method, outcome, Duration.ofNanos(System.nanoTime() - begun)));
+        Optional<String> surplus =
+                usage.refusal(caller.connection()).or(() -> connections.refusal(caller.connection()));
+        // etcd's client resumes a watch only after UNAVAILABLE.
+        Code overLimit = stream ? Code.UNAVAILABLE : Code.RESOURCE_EXHAUSTED;
         Optional<Refusal> refusal = shutdown.refusesRequests()
                 ? Optional.of(new Refusal(Code.UNAVAILABLE, GracefulShutdown.STOPPING))
-                : usage.refusal(caller.connection())
-                        .or(() -> connections.refusal(caller.connection()))
-                        .or(() -> requests.enter(client).map(Excess::cause))
-                        .map(CallEntrance::refusal);
+                : surplus.or(() -> requests.enter(client).map(Excess::cause))
+                        .map(cause -> new Refusal(overLimit, cause));
         if (refusal.isPresent()) {
             report.accept(refusal.get().code().number());
-            return new Entry.Rejected(refusal.get());
+            return new Entry.Rejected(refusal.get(), surplus.isPresent());
         }
         shutdown.enter(stream);
         return new Entry.Admitted(outcome -> {
@@ -75,6 +78,22 @@ public final class CallEntrance implements Entrance {
                 .count(ClientCounter.network(address(caller)))
                 .map(Excess::cause)
                 .map(CallEntrance::refusal);
+    }
+
+    /// Counts another watch of a call as a request of its own, or refuses it.
+    ///
+    /// @return what to run when the watch ends
+    public GrpcReply<Runnable> countWatch(GrpcCaller caller) {
+        InetAddress client = ClientCounter.network(address(caller));
+        Optional<Excess> excess = requests.enter(client);
+        if (excess.isPresent()) {
+            return new GrpcReply.Refused<>(refusal(excess.get().cause()));
+        }
+        shutdown.enter(true);
+        return GrpcReply.of(() -> {
+            requests.leave(client);
+            shutdown.leave(true);
+        });
     }
 
     private InetAddress address(GrpcCaller caller) {

@@ -13,11 +13,11 @@ import org.eclipse.jetty.util.Callback;
 /// An error in etcd's form. At any other, nodes conclude that they have the wrong server.
 ///
 /// @param status the HTTP status and the error code; etcd has no such codes
-record JsonError(int status, String message, String cause) {
+public record JsonError(int status, String message, String cause) {
     private static final JsonFactory JSON = new JsonFactory();
 
     /// Writes the answer. Existing headers stay.
-    void write(Response response, Callback callback) {
+    public void write(Response response, Callback callback) {
         response.setStatus(status);
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
         Content.Sink.write(response, true, text(), callback);

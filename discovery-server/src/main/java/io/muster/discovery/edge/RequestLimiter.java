@@ -10,7 +10,6 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.server.handler.SizeLimitHandler;
 import org.eclipse.jetty.util.Callback;
 
 /// The limiter of each client's requests. It rejects requests beyond the [RequestLimits] at once; other clients
@@ -21,32 +20,18 @@ public final class RequestLimiter extends Handler.Wrapper {
     private final ClientCounter open = new ClientCounter();
     private final Counter openRejected;
     private final Counter rateRejected;
-    private final Counter sizeRejected;
 
     public RequestLimiter(RequestLimits limits, MeterRegistry meters, Handler next) {
-        super(withinBytes(limits, next));
+        super(next);
         this.limits = limits;
         int aSecond = Math.max(1, limits.requestsPerSecond());
         this.rate = new RateLimiter((long) RequestLimits.BURST_SECONDS * aSecond, aSecond, Duration.ofSeconds(1));
         this.openRejected = rejections("open_requests", meters);
         this.rateRejected = rejections("rate", meters);
-        this.sizeRejected = rejections("request_bytes", meters);
     }
 
     @Override
     public boolean handle(Request request, Response response, Callback callback) throws Exception {
-        if (limits.requestBytes() > 0 && request.getLength() > limits.requestBytes()) {
-            sizeRejected.increment();
-            // The unread rest of the body would be taken for the next request.
-            response.getHeaders().put(HttpHeader.CONNECTION, "close");
-            reject(
-                    413,
-                    "Request body too large",
-                    "at most " + limits.requestBytes() + " bytes are read",
-                    response,
-                    callback);
-            return true;
-        }
         InetAddress client = ClientCounter.of(request);
         Optional<Excess> excess = enter(client);
         if (excess.isPresent()) {
@@ -87,21 +72,12 @@ public final class RequestLimiter extends Handler.Wrapper {
         }
     }
 
-    // For a body without a length.
-    private static Handler withinBytes(RequestLimits limits, Handler next) {
-        if (limits.requestBytes() == 0) {
-            return next;
-        }
-        SizeLimitHandler counting = new SizeLimitHandler(limits.requestBytes(), -1);
-        counting.setHandler(next);
-        return counting;
-    }
-
     private static void reject(int status, String message, String cause, Response response, Callback callback) {
         new JsonError(status, message, cause).write(response, callback);
     }
 
-    static Counter rejections(String limit, MeterRegistry meters) {
+    /// The counter of requests beyond a limit.
+    public static Counter rejections(String limit, MeterRegistry meters) {
         return Counter.builder("muster_discovery_refused_requests")
                 .description("Requests beyond a limit, by the limit.")
                 .tag("limit", limit)

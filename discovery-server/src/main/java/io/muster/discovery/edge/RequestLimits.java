@@ -1,5 +1,8 @@
 package io.muster.discovery.edge;
 
+import io.muster.admission.Body;
+import io.muster.keyspace.server.web.ClientLimits;
+
 /// The limits of one client, identified by its address. They are generous: a data centre behind one address can
 /// bootstrap all its clusters.
 ///
@@ -14,4 +17,10 @@ public record RequestLimits(long requestBytes, int requestsPerSecond, int openRe
     public static final RequestLimits NONE = new RequestLimits(0, 0, 0, 0);
 
     static final int BURST_SECONDS = 10;
+
+    /// The body of the service's routes. Without a limit of its own, it has that of a member.
+    public Body body() {
+        int most = ClientLimits.requestBytesOfHeap();
+        return Body.flat(requestBytes == 0 ? most : (int) Math.min(requestBytes, ClientLimits.MOST_REQUEST_BYTES));
+    }
 }

@@ -23,7 +23,7 @@ public final class Metrics {
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
 
     // Limits of a member's port that this port does not have.
-    private static final Set<String> FOREIGN = Set.of("watches", "pending-writes", "body-bytes", "request-bytes");
+    private static final Set<String> FOREIGN = Set.of("watches", "pending-writes", "request-bytes");
 
     private final PrometheusMeterRegistry meters = registry();
     private final ScrapeMetrics scrapes = new ScrapeMetrics(meters);

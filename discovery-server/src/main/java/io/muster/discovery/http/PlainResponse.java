@@ -1,7 +1,9 @@
 package io.muster.discovery.http;
 
 import io.javalin.http.Context;
+import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.wire.EventJson;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpHeader;
@@ -27,8 +29,8 @@ public final class PlainResponse {
                 .result(line + "\n");
     }
 
-    public static void notFound(Context context) {
-        error(context, 404, NOT_FOUND);
+    public static void notFound(Exchange exchange) {
+        notFound(exchange.response(), exchange.callback());
     }
 
     static void notFound(Response response, Callback callback) {
@@ -50,16 +52,13 @@ public final class PlainResponse {
         response.write(true, ByteBuffer.wrap(EventJson.write(failure)), callback);
     }
 
-    /// The same for pages.
-    static void failure(Context context, Failure failure) {
-        context.status(failure.code().status()).contentType(JSON).result(EventJson.write(failure));
+    /// The response while the registry is unavailable. Nodes retry after every status 5xx.
+    public static void unavailable(Exception cause, Context context) {
+        failure(context, new Failure(ErrorCode.RAFT_INTERNAL, String.valueOf(cause.getMessage()), 0));
     }
 
-    /// The response to a malformed request, after which the connection closes.
-    static void badRequest(Response response, Callback callback) {
-        response.setStatus(400);
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, TEXT);
-        response.getHeaders().put(HttpHeader.CONNECTION, "close");
-        Content.Sink.write(response, true, "400 Bad Request", callback);
+    /// An error in etcd's form, from a worker thread.
+    static void failure(Context context, Failure failure) {
+        context.status(failure.code().status()).contentType(JSON).result(EventJson.write(failure));
     }
 }

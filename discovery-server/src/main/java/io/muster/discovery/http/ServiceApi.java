@@ -1,14 +1,18 @@
 package io.muster.discovery.http;
 
-import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
-import io.javalin.http.Handler;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.Registry;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.api.Form;
 import io.muster.keyspace.server.web.ClientConnector;
 import io.muster.keyspace.server.web.FormBody;
+import io.muster.keyspace.server.web.Redirect;
+import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.keyspace.server.web.Routes;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -17,7 +21,6 @@ import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +28,8 @@ import org.slf4j.LoggerFactory;
 /// each accepts any method.
 public final class ServiceApi {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceApi.class);
+
+    private static final String DOCUMENTATION = "https://coreos.com/docs/cluster-management/setup/cluster-discovery/";
 
     // The original is built with a version of Go that ignores fields with a semicolon.
     private static final Dialect DIALECT = Dialect.V3_4;
@@ -43,18 +48,32 @@ public final class ServiceApi {
         this.newToken = new NewTokenEndpoint(registry, publicUrl, permissive);
     }
 
-    public void addTo(RoutesConfig routes) {
-        serve(routes, "/new", this::answerNew);
-        serve(routes, "/health", this::answerHealth);
-        serve(routes, "/metrics", metrics::answer);
-        serve(routes, "/robots.txt", context -> context.contentType(PlainResponse.TEXT)
+    /// Adds the routes, and the 404 for every path that no earlier route has.
+    ///
+    /// @param form the body that a request may have
+    public void addTo(Routes routes, Body form) {
+        Body ignored = new Body(Body.Format.IGNORED, form.maxBytes());
+        routes.add(
+                new Route("GET", "/new", Audience.ANYONE, ignored),
+                exchange -> answerNew(exchange.request(), exchange.response(), exchange.callback()));
+        routes.addBlocking(open("/new", form), this::answerNew);
+        routes.addBlocking(open("/health", ignored), this::answerHealth);
+        routes.addBlocking(open("/metrics", ignored), metrics::answer);
+        routes.addBlocking(open("/robots.txt", ignored), context -> context.contentType(PlainResponse.TEXT)
                 .result("User-agent: *\nDisallow: /"));
+        routes.add(
+                open("/", ignored),
+                exchange -> Redirect.to(DOCUMENTATION, exchange.request(), exchange.response(), exchange.callback()));
+        routes.add(open("/*", ignored), PlainResponse::notFound);
+    }
+
+    private static Route open(String path, Body body) {
+        return new Route(Route.ANY_METHOD, path, Audience.ANYONE, body);
     }
 
     /// Answers a GET of `/new` without blocking a thread.
-    ///
-    /// @param query the query without its question mark; null when there is none
-    void answerNew(@Nullable String query, Request request, Response response, Callback callback) {
+    private void answerNew(Request request, Response response, Callback callback) {
+        String query = RequestTarget.of(request).query();
         var _ = newToken.make(Form.of(FormBody.NONE, query, DIALECT), request::getAttribute)
                 .whenComplete((answer, fault) -> {
                     if (fault != null) {
@@ -70,14 +89,6 @@ public final class ServiceApi {
                     String body = answer.status() == 200 ? answer.text() : answer.text() + "\n";
                     ClientConnector.runWhereServed(request, () -> Content.Sink.write(response, true, body, callback));
                 });
-    }
-
-    // Routes support a fixed set of methods. Handlers before them run for any.
-    private static void serve(RoutesConfig routes, String path, Handler handler) {
-        routes.before(path, context -> {
-            handler.handle(context);
-            context.skipRemainingHandlers();
-        });
     }
 
     private void answerNew(Context context) {

@@ -1,16 +1,18 @@
 package io.muster.discovery.http;
 
-import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.wire.JsonWriter;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.Routes;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,32 +23,45 @@ public final class TokenAdminApi {
     private static final int LIMIT_MAX = 1000;
 
     private final Registry registry;
-    private final AdminSecret credential;
+    private final ViewSender views;
 
-    public TokenAdminApi(Registry registry, AdminSecret credential) {
+    public TokenAdminApi(Registry registry, ViewSender views) {
         this.registry = registry;
-        this.credential = credential;
+        this.views = views;
     }
 
-    public void addTo(RoutesConfig routes) {
-        routes.before("/admin/*", this::require);
-        routes.get("/admin/tokens", this::list);
-        routes.get("/admin/tokens/{token}", onToken((context, token) -> show(context, registry.view(token))));
-        routes.put("/admin/tokens/{token}", onToken(this::resize));
-        routes.delete(
-                "/admin/tokens/{token}",
+    /// Adds the routes.
+    ///
+    /// @param form the body that a request may have
+    public void addTo(Routes routes, Body form) {
+        String one = "/admin/tokens/{token}";
+        for (String method : List.of("GET", "HEAD")) {
+            routes.addBlocking(admin(method, "/admin/tokens", Body.IGNORED), this::list);
+            routes.addBlocking(admin(method, one, Body.IGNORED), onToken(this::show));
+        }
+        routes.addBlocking(admin("PUT", one, form), onToken(this::resize));
+        routes.addBlocking(
+                admin("DELETE", one, Body.IGNORED),
                 onToken((context, token) ->
                         done(context, registry.administration().delete(token))));
-        routes.post("/admin/tokens/{token}/expire", onToken((context, token) -> {
+        routes.addBlocking(admin("POST", one + "/expire", Body.IGNORED), onToken((context, token) -> {
             if (done(context, registry.administration().expire(token))) {
-                show(context, registry.view(token));
+                show(context, token);
             }
         }));
-        routes.delete("/admin/tokens/{token}/members/{id}", onToken((context, token) -> {
-            if (done(context, registry.administration().removeMember(token, context.pathParam("id")))) {
-                show(context, registry.view(token));
+        routes.addBlocking(admin("DELETE", one + "/members/{id}", Body.IGNORED), onToken((context, token) -> {
+            if (done(
+                    context,
+                    registry.administration()
+                            .removeMember(token, Exchange.of(context).segment("id")))) {
+                show(context, token);
             }
         }));
+        routes.add(admin(Route.ANY_METHOD, "/admin/*", Body.IGNORED), PlainResponse::notFound);
+    }
+
+    private static Route admin(String method, String path, Body body) {
+        return new Route(method, path, Audience.ADMIN, body);
     }
 
     private interface OnToken {
@@ -55,21 +70,13 @@ public final class TokenAdminApi {
 
     private static Handler onToken(OnToken handler) {
         return context -> {
-            String name = context.pathParam("token");
+            String name = Exchange.of(context).segment("token");
             try {
                 handler.serve(context, new Token(name));
             } catch (IllegalArgumentException e) {
                 refuse(context, ErrorCode.INVALID_FIELD, String.valueOf(e.getMessage()));
             }
         };
-    }
-
-    private void require(Context context) {
-        if (!credential.isShownBy(context.header("Authorization"))) {
-            context.header("WWW-Authenticate", "Bearer");
-            refuse(context, ErrorCode.UNAUTHORIZED, "send the admin secret as 'Authorization: Bearer SECRET'");
-            context.skipRemainingHandlers();
-        }
     }
 
     private void list(Context context) throws RegistryUnavailable {
@@ -79,12 +86,9 @@ public final class TokenAdminApi {
             refuse(context, ErrorCode.INVALID_FIELD, "limit must be a number from 1 to " + LIMIT_MAX);
             return;
         }
-        List<TokenView> views = registry.administration().list(after, limit);
-        JsonWriter json = new JsonWriter().open().member("tokens", views, TokenViewJson::write);
-        if (views.size() == limit) {
-            json.member("next", views.getLast().token().name());
-        }
-        context.contentType(PlainResponse.JSON).result(json.close().toByteArray());
+        views.send(
+                context,
+                () -> Optional.of(TokenViewJson.of(registry.administration().list(after, limit))));
     }
 
     private static int limit(String text) {
@@ -104,7 +108,7 @@ public final class TokenAdminApi {
                 throw new ClusterSize.Refused("the new size is missing: add size=N");
             }
             if (done(context, registry.administration().resize(token, ClusterSize.parse(size, false)))) {
-                show(context, registry.view(token));
+                show(context, token);
             }
         } catch (ClusterSize.Refused refused) {
             refuse(context, ErrorCode.INVALID_FIELD, refused.line());
@@ -120,10 +124,8 @@ public final class TokenAdminApi {
         return found;
     }
 
-    private static void show(Context context, Optional<TokenView> view) {
-        if (view.isPresent()) {
-            context.status(200).contentType(PlainResponse.JSON).result(TokenViewJson.write(view.get()));
-        } else {
+    private void show(Context context, Token token) throws RegistryUnavailable {
+        if (!views.send(context, () -> registry.view(token).map(TokenViewJson::of))) {
             refuse(context, ErrorCode.KEY_NOT_FOUND, context.path());
         }
     }

@@ -11,9 +11,8 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.server.api.ClientSettings;
 import io.muster.keyspace.server.api.KeysHandler;
-import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.util.Callback;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.PortUsage;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of keys below tokens. It answers as `/v2/keys` does.
@@ -21,12 +20,14 @@ final class TokenKeysHandler implements AutoCloseable {
     private final Backend backend;
     private final Registry registry;
     private final ClientSettings settings;
+    private final PortUsage usage;
 
     // Created at the first request, since an external etcd reports its cluster's id only then.
     private @Nullable KeysHandler clientHandler;
     private @Nullable KeysHandler readOnlyHandler;
 
-    TokenKeysHandler(Backend backend, Registry registry, ClientSettings settings) {
+    TokenKeysHandler(Backend backend, Registry registry, ClientSettings settings, PortUsage usage) {
+        this.usage = usage;
         this.backend = backend;
         this.registry = registry;
         this.settings = settings;
@@ -35,11 +36,11 @@ final class TokenKeysHandler implements AutoCloseable {
     /// Answers a request, now or later.
     ///
     /// @param key a key below the token's directory, with the client's name for the token
-    void serve(Token name, Key key, Request request, Response response, Callback callback) {
+    void serve(Token name, Key key, Exchange exchange) {
         if (backend.mayBlock()) {
-            Thread.startVirtualThread(() -> serveNow(name, key, request, response, callback));
+            Thread.startVirtualThread(() -> serveNow(name, key, exchange));
         } else {
-            serveNow(name, key, request, response, callback);
+            serveNow(name, key, exchange);
         }
     }
 
@@ -53,16 +54,16 @@ final class TokenKeysHandler implements AutoCloseable {
         }
     }
 
-    private void serveNow(Token name, Key key, Request request, Response response, Callback callback) {
+    private void serveNow(Token name, Key key, Exchange exchange) {
         try {
             Registry.ResolvedToken named = registry.resolve(name);
             String below = key.path().substring(name.directory().path().length());
             Key there = Key.of(named.token().directory().path() + below);
-            handler(named.mayRegister()).serve(there, request, response, callback);
+            handler(named.mayRegister()).serve(there, exchange);
         } catch (RegistryUnavailable e) {
             // Nodes retry after every status 5xx.
             Failure failure = new Failure(ErrorCode.RAFT_INTERNAL, String.valueOf(e.getMessage()), 0);
-            PlainResponse.failure(failure, response, callback);
+            PlainResponse.failure(failure, exchange.response(), exchange.callback());
         }
     }
 
@@ -80,6 +81,7 @@ final class TokenKeysHandler implements AutoCloseable {
     }
 
     private KeysHandler keysHandler(Keyspace keyspace) {
-        return new KeysHandler(keyspace, backend.clusterId(), backend::status, settings, new CompositeMeterRegistry());
+        return new KeysHandler(
+                keyspace, backend.clusterId(), backend::status, settings, usage, new CompositeMeterRegistry());
     }
 }

@@ -1,97 +1,74 @@
 package io.muster.discovery.http;
 
-import io.muster.discovery.backend.Backend;
-import io.muster.discovery.registry.Registry;
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.web.ContentTypeAsWritten;
+import io.micrometer.core.instrument.Counter;
+import io.muster.discovery.edge.JsonError;
+import io.muster.discovery.edge.RequestLimiter;
+import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.server.web.EntryHandler;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.Redirect;
+import io.muster.keyspace.server.web.Rejection;
 import io.muster.keyspace.server.web.RequestPath;
-import io.muster.keyspace.server.web.RequestTarget;
-import org.eclipse.jetty.server.Handler;
+import io.muster.keyspace.server.web.Routes;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+import org.jspecify.annotations.Nullable;
 
-/// The router before all pages. It passes requests below a token to the registry's keyspace, whose answer goes
-/// back unchanged. It also answers redirects and invalid paths.
-public final class TokenRouter extends Handler.Wrapper {
-    private static final String DOCUMENTATION = "https://coreos.com/docs/cluster-management/setup/cluster-discovery/";
+/// The entry of the service's port. It redirects to clean paths, and words rejections so that nodes understand them.
+public final class TokenRouter extends EntryHandler {
 
-    private final TokenKeysHandler keys;
-    private final ServiceApi tokens;
-    private final Metrics metrics;
+    private static final Pattern TOKEN = Pattern.compile("[a-f0-9]{32}");
 
-    public TokenRouter(Backend backend, Registry registry, ServiceApi tokens, Metrics metrics) {
-        this.keys = new TokenKeysHandler(backend, registry, ClientSettings.DEFAULT);
-        this.tokens = tokens;
-        this.metrics = metrics;
+    // etcd 0.4 writes several slashes before a token.
+    private static final Pattern SLASHES = Pattern.compile("/+(/" + TOKEN + "(|/.*))", Pattern.DOTALL);
+
+    private final Counter tooLarge;
+
+    public TokenRouter(Routes routes, PortUsage usage, Metrics metrics) {
+        super(routes, usage);
+        this.tooLarge = RequestLimiter.rejections("request_bytes", metrics.meters());
     }
 
-    // Keys are served without blocking. Other requests go to a thread that may block.
-    @Override
-    public InvocationType getInvocationType() {
-        return InvocationType.NON_BLOCKING;
-    }
-
-    @Override
-    protected void doStop() throws Exception {
-        super.doStop();
-        keys.close();
+    /// Whether a segment has the form of the public service's tokens.
+    public static boolean isToken(String segment) {
+        return TOKEN.matcher(segment).matches();
     }
 
     @Override
-    public boolean handle(Request request, Response response, Callback callback) throws Exception {
-        RequestPath path;
-        try {
-            path = RequestPath.of(RequestTarget.of(request).path());
-        } catch (IllegalArgumentException e) {
-            PlainResponse.badRequest(response, callback);
-            return true;
+    protected @Nullable RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
+        if (path.decoded().chars().anyMatch(c -> c < ' ')) {
+            // Neither the registry nor a page has such a path.
+            PlainResponse.notFound(response, callback);
+            return null;
         }
-        return switch (TokenRoute.of(path)) {
-            case TokenRoute.Home _ -> {
-                Redirect.to(DOCUMENTATION, request, response, callback);
-                yield true;
-            }
-            case TokenRoute.Page _ -> {
-                if (path.decoded().equals("/new") && request.getMethod().equals("GET")) {
-                    tokens.answerNew(RequestTarget.of(request).query(), request, response, callback);
-                } else {
-                    handOn(request, response, callback);
-                }
-                yield true;
-            }
-            case TokenRoute.Nowhere _ -> {
-                PlainResponse.notFound(response, callback);
-                yield true;
-            }
-            case TokenRoute.Elsewhere elsewhere -> {
-                Redirect.toClean(elsewhere.path(), request, response, callback);
-                yield true;
-            }
-            case TokenRoute.Registered registered -> {
-                if (registered.methods().contains(request.getMethod())) {
-                    Request.addCompletionListener(
-                            request, _ -> metrics.countToken(response.getStatus(), request.getMethod()));
-                    keys.serve(registered.token(), registered.key(), request, response, callback);
-                } else {
-                    PlainResponse.methodNotAllowed(response, callback);
-                }
-                yield true;
-            }
-        };
+        Matcher slashes = SLASHES.matcher(path.decoded());
+        RequestPath routed = slashes.matches() ? new RequestPath(slashes.group(1)) : path;
+        if (routed.isClean()) {
+            return routed;
+        }
+        Redirect.toClean(path, request, response, callback);
+        return null;
     }
 
-    private void handOn(Request request, Response response, Callback callback) {
-        request.getComponents().getExecutor().execute(() -> {
-            try {
-                if (!super.handle(request, new ContentTypeAsWritten(request, response), callback)) {
-                    Response.writeError(request, response, callback, 404);
-                }
-            } catch (Exception e) {
-                Response.writeError(request, response, callback, e);
+    @Override
+    protected void reject(Rejection rejection, Exchange exchange) {
+        String cause = exchange.explain(rejection);
+        switch (rejection) {
+            case TOO_LARGE -> {
+                tooLarge.increment();
+                String limit = "at most " + exchange.route().body().maxBytes() + " bytes are read";
+                new JsonError(413, "Request body too large", limit).write(exchange.response(), exchange.callback());
             }
-        });
+            case NO_ROOM ->
+                new JsonError(503, "Service unavailable", cause).write(exchange.response(), exchange.callback());
+            case BROKEN, DEEP_PATH, DEEP_JSON ->
+                PlainResponse.failure(
+                        new Failure(ErrorCode.INVALID_FORM, cause, 0), exchange.response(), exchange.callback());
+        }
     }
 }

@@ -1,66 +1,82 @@
 package io.muster.discovery.http;
 
-import io.javalin.config.RoutesConfig;
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.BootReportStore;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.discovery.registry.TokenView;
 import io.muster.discovery.registry.TokenView.BootReport;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.Utf8;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 
 /// The endpoints `/TOKEN/_status`, and `/TOKEN/_report/ID` for a node's boot report. The original has neither.
 /// Their names are hidden ones, which its clients do not use.
 public final class TokenStatusApi {
+    private static final String STATUS = "/{token}/_status";
+    private static final String REPORT = "/{token}/_report/{id}";
+
     private final Registry registry;
+    private final ViewSender views;
     private final PublicUrl publicUrl;
     private final InstantSource clock;
 
-    public TokenStatusApi(Registry registry, PublicUrl publicUrl, InstantSource clock) {
+    public TokenStatusApi(Registry registry, ViewSender views, PublicUrl publicUrl, InstantSource clock) {
         this.registry = registry;
+        this.views = views;
         this.publicUrl = publicUrl;
         this.clock = clock;
     }
 
-    public void addTo(RoutesConfig routes) {
-        routes.get("/{token}/_status", context -> {
-            Optional<Registry.ResolvedToken> named = named(context);
-            Optional<TokenView> view =
-                    named.isPresent() ? registry.view(named.get().token()) : Optional.empty();
-            if (view.isPresent()) {
-                context.contentType(PlainResponse.JSON)
-                        .result(
-                                named.get().mayRegister()
-                                        ? TokenViewJson.write(view.get(), invitation(context))
-                                        : TokenViewJson.write(view.get()));
-            } else {
-                PlainResponse.failure(context, unknown(context));
-            }
-        });
-        routes.get("/{token}/_report/{id}", context -> {
-            Optional<Registry.ResolvedToken> named = named(context);
-            Optional<BootReport> report = named.isPresent()
-                    ? registry.reports().find(named.get().token(), context.pathParam("id"))
-                    : Optional.empty();
-            if (report.isPresent()) {
-                context.contentType(PlainResponse.TEXT).result(report.get().text());
-            } else {
-                PlainResponse.failure(context, unknown(context));
-            }
-        });
-        routes.put("/{token}/_report/{id}", this::take);
-        routes.post("/{token}/_report/{id}", this::take);
-        routes.exception(
-                RegistryUnavailable.class,
-                (e, context) -> PlainResponse.failure(
-                        context, new Failure(ErrorCode.RAFT_INTERNAL, String.valueOf(e.getMessage()), 0)));
+    /// Adds the routes.
+    ///
+    /// @param body the body that a report may have
+    public void addTo(Routes routes, Body body) {
+        for (String method : List.of("GET", "HEAD")) {
+            routes.addBlocking(new Route(method, STATUS, Audience.TOKEN_HOLDERS, Body.IGNORED), this::showStatus);
+            routes.addBlocking(new Route(method, REPORT, Audience.TOKEN_HOLDERS, Body.IGNORED), this::showReport);
+        }
+        for (String method : List.of("PUT", "POST")) {
+            routes.addBlocking(new Route(method, REPORT, Audience.TOKEN_HOLDERS, body), this::take);
+        }
+        // It is not the name of a member.
+        routes.add(new Route(Route.ANY_METHOD, STATUS, Audience.ANYONE, Body.IGNORED), PlainResponse::notFound);
+    }
+
+    private void showStatus(Context context) throws RegistryUnavailable {
+        Optional<Registry.ResolvedToken> named = named(context);
+        if (named.isEmpty() || !views.send(context, () -> status(named.get(), context))) {
+            PlainResponse.failure(context, unknown(context));
+        }
+    }
+
+    private Optional<ViewSender.View> status(Registry.ResolvedToken named, Context context) throws RegistryUnavailable {
+        return registry.view(named.token())
+                .map(view ->
+                        named.mayRegister() ? TokenViewJson.of(view, invitation(context)) : TokenViewJson.of(view));
+    }
+
+    private void showReport(Context context) throws RegistryUnavailable {
+        Optional<Registry.ResolvedToken> named = named(context);
+        Optional<BootReport> report = named.isPresent()
+                ? registry.reports()
+                        .find(named.get().token(), Exchange.of(context).segment("id"))
+                : Optional.empty();
+        if (report.isPresent()) {
+            context.contentType(PlainResponse.TEXT).result(report.get().text());
+        } else {
+            PlainResponse.failure(context, unknown(context));
+        }
     }
 
     private void take(Context context) throws RegistryUnavailable {
@@ -81,8 +97,12 @@ public final class TokenStatusApi {
         } else if (registry.reports()
                 .put(
                         named.get().token(),
-                        context.pathParam("id"),
-                        Utf8.decode(context.bodyAsBytes()),
+                        Exchange.of(context).segment("id"),
+                        // A report may quote the secret URL, and the read-only one shows it.
+                        Utf8.decode(context.bodyAsBytes())
+                                .replace(
+                                        Exchange.of(context).segment("token"),
+                                        named.get().token().name()),
                         clock.instant())) {
             context.status(204);
         } else {
@@ -91,11 +111,12 @@ public final class TokenStatusApi {
     }
 
     private Invitation invitation(Context context) {
-        return new Invitation(publicUrl.of(context.req()::getAttribute), context.pathParam("token"));
+        return new Invitation(
+                publicUrl.of(context.req()::getAttribute), Exchange.of(context).segment("token"));
     }
 
     private Optional<Registry.ResolvedToken> named(Context context) throws RegistryUnavailable {
-        String name = context.pathParam("token");
+        String name = Exchange.of(context).segment("token");
         return Token.isToken(name) ? Optional.of(registry.resolve(new Token(name))) : Optional.empty();
     }
 

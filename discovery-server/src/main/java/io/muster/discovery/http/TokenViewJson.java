@@ -1,23 +1,33 @@
 package io.muster.discovery.http;
 
 import io.muster.discovery.edge.Invitation;
+import io.muster.discovery.registry.Administration;
 import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.wire.JsonWriter;
 
 /// A [TokenView] as JSON. Times have the format of RFC 3339, and unknown members are omitted.
-public final class TokenViewJson {
+final class TokenViewJson {
     private TokenViewJson() {}
 
     /// One object, without a newline.
-    public static byte[] write(TokenView view) {
-        JsonWriter json = new JsonWriter();
-        write(json, view);
-        return json.toByteArray();
+    static ViewSender.View of(TokenView view) {
+        return new ViewSender.View(view.bytes(), json -> write(json, view));
     }
 
     /// With how nodes join, for as long as members are missing.
-    static byte[] write(TokenView view, Invitation join) {
-        JsonWriter json = new JsonWriter();
+    static ViewSender.View of(TokenView view, Invitation join) {
+        return new ViewSender.View(view.bytes(), json -> write(json, view, join));
+    }
+
+    static ViewSender.View of(Administration.Listing listing) {
+        return new ViewSender.View(listing.bytes(), json -> {
+            json.open().member("tokens", listing.tokens(), TokenViewJson::write);
+            listing.next().ifPresent(next -> json.member("next", next.name()));
+            json.close();
+        });
+    }
+
+    private static void write(JsonWriter json, TokenView view, Invitation join) {
         begin(json, view);
         if (view.state() instanceof TokenView.Waiting) {
             json.member("join").open().member("url", join.url());
@@ -26,10 +36,10 @@ public final class TokenViewJson {
             }
             json.close();
         }
-        return json.close().toByteArray();
+        json.close();
     }
 
-    static void write(JsonWriter json, TokenView view) {
+    private static void write(JsonWriter json, TokenView view) {
         begin(json, view);
         json.close();
     }

@@ -5,15 +5,19 @@ import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.server.page.HtmlResponse;
+import io.muster.keyspace.server.api.Dialect;
+import io.muster.keyspace.server.api.Form;
+import io.muster.keyspace.server.page.Excerpt;
+import io.muster.keyspace.server.page.PageSender;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.FormBody;
+import io.muster.keyspace.server.web.RequestTarget;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.server.FormFields;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,31 +27,36 @@ import org.slf4j.LoggerFactory;
 /// @param metrics counts the answers
 public record NewTokenForm(Registry registry, boolean permissive, Metrics metrics) {
     private static final Logger LOG = LoggerFactory.getLogger(NewTokenForm.class);
-    private static final int FIELDS_MAX = 20;
-    private static final int BYTES_MAX = 4 << 10;
+    private static final int SHOWN_CHARS_MAX = 100;
 
-    /// Waits for the form, and for the registry.
-    void answer(Request request, PageRenderer pages, String base, Response response, Callback callback)
-            throws RegistryUnavailable {
+    /// Waits for the registry.
+    void answer(Exchange exchange, PageRenderer pages, PageSender sender, String base) throws RegistryUnavailable {
+        Request request = exchange.request();
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
         Request.addCompletionListener(request, _ -> metrics.countNew(response.getStatus(), request.getMethod()));
-        Fields fields = fields(request);
-        String size = Optional.ofNullable(fields.getValue("size")).orElse("");
+        Form fields = Form.of(
+                FormBody.of(request.getHeaders().get(HttpHeader.CONTENT_TYPE), exchange.body()),
+                RequestTarget.of(request).query(),
+                Dialect.V3_4);
+        String size = fields.value("size");
         ClusterSize parsed;
         try {
             parsed = ClusterSize.parse(size, permissive);
         } catch (ClusterSize.Refused refused) {
-            String text = pages.home(base, size, "“" + size + "” is not a valid cluster size. Enter 1 to 100.");
-            HtmlResponse.answer(400, text, response, callback);
+            String shown = Excerpt.of(size, SHOWN_CHARS_MAX);
+            String error = "“" + shown + "” is not a valid cluster size. Enter 1 to 100.";
+            sender.send(pages.home(base, shown, error), response, callback);
             return;
         }
-        Registry.IssuedToken given = made(parsed, "true".equals(fields.getValue("secret")));
+        Registry.IssuedToken given = made(parsed, fields.value("secret").equals("true"));
         LOG.info(
                 "New cluster created {} size={}",
                 given.readOnly().orElse(given.token()).brief(),
                 parsed);
         Optional<Token> shown = given.readOnly();
         if (shown.isPresent()) {
-            HtmlResponse.answer(200, pages.made(given, shown.get(), base), response, callback);
+            sender.send(pages.made(given, shown.get(), base), response, callback);
             return;
         }
         // Reloading the page must not create another token.
@@ -55,21 +64,6 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
         response.getHeaders().put(HttpHeader.LOCATION, "/" + given.token());
         response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
         response.write(true, null, callback);
-    }
-
-    private static Fields fields(Request request) {
-        Fields fields = new Fields(true);
-        try {
-            if (request.getMethod().equals("POST")) {
-                fields.addAll(FormFields.getFields(request, FIELDS_MAX, BYTES_MAX));
-            }
-            if (fields.getValue("size") == null) {
-                fields.addAll(Request.extractQueryParameters(request));
-            }
-        } catch (RuntimeException e) {
-            LOG.debug("a form that cannot be read counts as empty", e);
-        }
-        return fields;
     }
 
     private Registry.IssuedToken made(ClusterSize size, boolean secret) throws RegistryUnavailable {

@@ -1,73 +1,115 @@
 package io.muster.discovery.page;
 
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Budget;
+import io.muster.admission.Route;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.edge.PublicUrl;
+import io.muster.discovery.http.PlainResponse;
+import io.muster.discovery.http.TokenRouter;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryFull;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.server.page.AcceptHeader;
-import io.muster.keyspace.server.page.HtmlResponse;
 import io.muster.keyspace.server.page.LivePages;
+import io.muster.keyspace.server.page.Page;
+import io.muster.keyspace.server.page.PageSender;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.RequestTarget;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.eclipse.jetty.server.Handler;
+import io.muster.keyspace.server.web.Routes;
+import java.util.List;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/// The handler of pages for browsers, on threads that may block. It passes all other requests on.
-public final class PageHandler extends Handler.Wrapper implements AutoCloseable {
-    private static final Pattern TOKEN = Pattern.compile("/([a-f0-9]{32})/?");
+/// The handler of pages for browsers, on threads that may block.
+public final class PageHandler implements AutoCloseable {
 
     private final Registry registry;
     private final PageRenderer pages;
     private final PublicUrl publicUrl;
     private final NewTokenForm form;
-    private final LivePages live = new LivePages();
+    private final PageSender sender;
+    private final LivePages live;
 
-    /// Puts the pages before another handler.
-    public PageHandler(NewTokenForm form, Registry registry, PublicUrl publicUrl, Handler next) {
-        super(next);
+    /// Creates the pages.
+    ///
+    /// @param budget the port's budget for responses
+    public PageHandler(NewTokenForm form, Registry registry, PublicUrl publicUrl, Budget budget) {
         this.registry = registry;
         this.pages = new PageRenderer();
         this.publicUrl = publicUrl;
         this.form = form;
+        this.sender = new PageSender(budget);
+        this.live = new LivePages(sender);
     }
 
-    @Override
-    public boolean handle(Request request, Response response, Callback callback) throws Exception {
-        String method = request.getMethod();
-        boolean isGet = method.equals("GET");
-        if (!isGet && !method.equals("POST")) {
-            return super.handle(request, response, callback);
+    /// Adds the pages. They share their paths with the API, so they come before its routes.
+    ///
+    /// @param body the body that a form may have
+    public void addTo(Routes routes, Body body) {
+        routes.add(new Route("GET", "/assets/*", Audience.ANYONE, Body.IGNORED), exchange -> {
+            if (!pages.assets().serve(exchange.path(), exchange.response(), exchange.callback())) {
+                PlainResponse.notFound(exchange);
+            }
+        });
+        routes.add(new Route("GET", "/new", Audience.ANYONE, Body.IGNORED), PageHandler::isPerson, this::create);
+        routes.add(new Route("POST", "/new", Audience.ANYONE, body), PageHandler::isPerson, this::create);
+        routes.add(
+                new Route("GET", "/", Audience.ANYONE, Body.IGNORED),
+                exchange -> isPerson(exchange) && isPlain(exchange),
+                this::showHome);
+        for (String path : List.of("/{token}", "/{token}/")) {
+            Route route = new Route("GET", path, Audience.TOKEN_HOLDERS, Body.IGNORED);
+            routes.add(
+                    route,
+                    exchange -> (isPerson(exchange) || isFollower(exchange))
+                            && isPlain(exchange)
+                            && TokenRouter.isToken(route.segment("token", exchange.path())),
+                    this::showToken);
         }
-        RequestTarget target = RequestTarget.of(request);
-        if (isGet && pages.assets().serve(target.path(), response, callback)) {
-            return true;
-        }
-        boolean person = AcceptHeader.asks(request.getHeaders());
-        if (person && target.path().equals("/new")) {
-            later(request, response, callback, () -> form.answer(request, pages, base(request), response, callback));
-            return true;
-        }
-        // A query marks a request for the original's answer.
-        boolean isPlain = isGet && target.query() == null;
-        if (person && isPlain && target.path().equals("/")) {
-            HtmlResponse.answer(200, pages.home(base(request), "3", ""), response, callback);
-            return true;
-        }
-        boolean follower = AcceptHeader.follows(request.getHeaders());
-        Matcher token = TOKEN.matcher(target.path());
-        if (isPlain && (person || follower) && token.matches()) {
-            String name = token.group(1);
-            later(request, response, callback, () -> answer(name, follower, request, response, callback));
-            return true;
-        }
-        return super.handle(request, response, callback);
+    }
+
+    private static boolean isPerson(Exchange exchange) {
+        return AcceptHeader.asks(exchange.request().getHeaders());
+    }
+
+    private static boolean isFollower(Exchange exchange) {
+        return AcceptHeader.follows(exchange.request().getHeaders());
+    }
+
+    // A query marks a request for the original's answer.
+    private static boolean isPlain(Exchange exchange) {
+        return RequestTarget.of(exchange.request()).query() == null;
+    }
+
+    private void showHome(Exchange exchange) {
+        Request request = exchange.request();
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
+        later(request, response, callback, () -> sender.send(pages.home(base(request), "3", ""), response, callback));
+    }
+
+    private void create(Exchange exchange) {
+        Request request = exchange.request();
+        later(
+                request,
+                exchange.response(),
+                exchange.callback(),
+                () -> form.answer(exchange, pages, sender, base(request)));
+    }
+
+    private void showToken(Exchange exchange) {
+        Request request = exchange.request();
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
+        later(
+                request,
+                response,
+                callback,
+                () -> answer(exchange.segment("token"), isFollower(exchange), request, response, callback));
     }
 
     /// Ends live updates. Browsers reconnect by themselves.
@@ -81,22 +123,21 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
     }
 
     private void later(Request request, Response response, Callback callback, Task task) {
-        // A virtual thread may wait for a slow form.
-        Thread.ofVirtual().name("page").start(() -> {
+        PageSender.later(request, response, callback, () -> {
             try {
                 task.run();
             } catch (RegistryFull e) {
-                String text = pages.trouble(
+                Page page = pages.trouble(
+                        503,
                         "Token limit reached",
                         "This service has reached its token limit. Existing tokens still work. Try again later.");
-                HtmlResponse.answer(503, text, response, callback);
+                sender.send(page, response, callback);
             } catch (RegistryUnavailable e) {
-                String text = pages.trouble(
+                Page page = pages.trouble(
+                        503,
                         "Service unavailable",
                         "The token store is unreachable. No tokens have been lost. Try again shortly.");
-                HtmlResponse.answer(503, text, response, callback);
-            } catch (RuntimeException e) {
-                Response.writeError(request, response, callback, e);
+                sender.send(page, response, callback);
             }
         });
     }
@@ -104,15 +145,17 @@ public final class PageHandler extends Handler.Wrapper implements AutoCloseable 
     private void answer(String name, boolean follower, Request request, Response response, Callback callback)
             throws RegistryUnavailable {
         Registry.ResolvedToken named = registry.resolve(new Token(name));
-        Optional<TokenView> view = registry.view(named.token());
         Invitation join = named.mayRegister() ? new Invitation(base(request), name) : null;
-        if (view.isEmpty()) {
-            HtmlResponse.answer(404, pages.unknown(name), response, callback);
-        } else if (follower) {
+        if (follower && sender.inTurn(() -> registry.view(named.token()).isPresent())) {
             live.follow(new TokenUpdates(registry, pages, named.token(), name, join), request, response, callback);
-        } else {
-            HtmlResponse.answer(200, pages.token(pages.page(name, view.get(), join)), response, callback);
+            return;
         }
+        sender.build(
+                () -> registry.view(named.token())
+                        .map(view -> pages.token(pages.page(name, view, join)))
+                        .orElseGet(() -> pages.unknown(name)),
+                response,
+                callback);
     }
 
     private String base(Request request) {

@@ -6,12 +6,13 @@ import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.Token;
 import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.server.page.Assets;
+import io.muster.keyspace.server.page.Page;
 import io.muster.keyspace.server.page.PageTemplates;
 import io.muster.keyspace.server.page.PageUpdate;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The renderer of all pages.
+/// The templates and models of all pages.
 public final class PageRenderer {
     private final Assets assets = new Assets();
     private final Templates templates = Templates.load();
@@ -40,10 +41,11 @@ public final class PageRenderer {
     ///
     /// @param size the content of the form
     /// @param error the form's error; empty for none
-    String home(String base, String size, String error) {
-        return templates
-                .home()
-                .execute(Map.of(
+    Page home(String base, String size, String error) {
+        return new Page(
+                error.isEmpty() ? 200 : 400,
+                templates.home(),
+                Map.of(
                         "assets",
                         assets,
                         "title",
@@ -56,22 +58,22 @@ public final class PageRenderer {
                         error.isEmpty() ? false : error));
     }
 
-    String token(TokenPage page) {
-        return templates.token().execute(page);
+    Page token(TokenPage page) {
+        return new Page(200, templates.token(), page);
     }
 
     /// The changing part of a token's page.
     PageUpdate update(TokenPage page) {
-        return new PageUpdate(
-                page.title(), page.announcement(), templates.live().execute(page));
+        return new PageUpdate(page.title(), page.announcement(), templates.live(), page);
     }
 
     /// The page of a new secret token, which is shown once.
-    String made(Registry.IssuedToken given, Token shown, String base) {
+    Page made(Registry.IssuedToken given, Token shown, String base) {
         Invitation join = new Invitation(base, given.token().toString());
-        return templates
-                .made()
-                .execute(Map.of(
+        return new Page(
+                200,
+                templates.made(),
+                Map.of(
                         "assets",
                         assets,
                         "title",
@@ -86,10 +88,11 @@ public final class PageRenderer {
                         CloudConfigSamples.of(join.url())));
     }
 
-    String trouble(String headline, String explanation) {
-        return templates
-                .trouble()
-                .execute(Map.of(
+    Page trouble(int status, String headline, String explanation) {
+        return new Page(
+                status,
+                templates.trouble(),
+                Map.of(
                         "assets",
                         assets,
                         "title",
@@ -101,8 +104,9 @@ public final class PageRenderer {
     }
 
     /// The page for an unknown token.
-    String unknown(String token) {
+    Page unknown(String token) {
         return trouble(
+                404,
                 "Token not found",
                 "The token " + token + " does not exist or expired long ago. A token has 32 hexadecimal digits:"
                         + " check that the URL is complete.");

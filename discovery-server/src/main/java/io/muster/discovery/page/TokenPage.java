@@ -3,6 +3,7 @@ package io.muster.discovery.page;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.TokenView;
 import io.muster.keyspace.server.page.Assets;
+import io.muster.keyspace.server.page.Excerpt;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -12,11 +13,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The model of a token's page.
 ///
 /// @param join how nodes register; null when that is a secret
+/// @param omitted the number of registrations that are not listed
 /// @param open whether members are missing
 record TokenPage(
         Assets assets,
@@ -33,11 +36,19 @@ record TokenPage(
         List<Member> members,
         boolean late,
         List<Member> surplus,
+        int omitted,
         boolean open,
         @Nullable Invitation join,
         List<CloudConfigSamples.Sample> configs) {
     private static final int SEATS_MAX = 100;
     private static final int MANY = 24;
+    private static final int ROWS_MAX = 100;
+    private static final int URLS_MAX = 10;
+    private static final int NAME_CHARS_MAX = 255;
+
+    // For all boot reports together.
+    private static final int REPORT_CHARS_MAX = 256 << 10;
+
     private static final DateTimeFormatter SHOWN = DateTimeFormatter.ofPattern(
                     "d MMM uuuu, HH:mm:ss 'UTC'", Locale.ENGLISH)
             .withZone(ZoneOffset.UTC);
@@ -61,21 +72,29 @@ record TokenPage(
             List<String> urls,
             @Nullable Moment registered,
             @Nullable Report report) {
-        static Member of(TokenView.Member member) {
+        static Member of(TokenView.Member member, int reportChars) {
             String name = member.name().isEmpty() ? member.id() : member.name();
             List<String> urls = member.peerUrls().isEmpty() ? List.of(member.value()) : member.peerUrls();
             return new Member(
-                    member.id(),
-                    name,
-                    urls,
+                    Excerpt.of(member.id(), NAME_CHARS_MAX),
+                    Excerpt.of(name, NAME_CHARS_MAX),
+                    IntStream.range(0, Math.min(urls.size(), URLS_MAX + 1))
+                            .mapToObj(i -> i == URLS_MAX ? "…" : Excerpt.of(urls.get(i), NAME_CHARS_MAX))
+                            .toList(),
                     member.registered().map(Moment::of).orElse(null),
-                    member.report().map(Report::of).orElse(null));
+                    member.report()
+                            .map(report -> Report.of(report, reportChars))
+                            .orElse(null));
         }
     }
 
-    record Report(Moment received, String text) {
-        static Report of(TokenView.BootReport report) {
-            return new Report(Moment.of(report.received()), report.text());
+    /// @param cut whether the text is only the beginning
+    record Report(Moment received, String text, boolean cut) {
+        static Report of(TokenView.BootReport report, int chars) {
+            return new Report(
+                    Moment.of(report.received()),
+                    Excerpt.of(report.text(), chars),
+                    report.text().length() > chars);
         }
     }
 
@@ -108,6 +127,10 @@ record TokenPage(
                 };
         boolean open = view.state() instanceof TokenView.Waiting;
         String counted = "(" + view.members().size() + " of " + view.size() + ") ";
+        long reports = Stream.concat(view.members().stream(), view.surplus().stream())
+                .filter(member -> member.report().isPresent())
+                .count();
+        int reportChars = (int) (REPORT_CHARS_MAX / Math.max(1, reports));
         return new TokenPage(
                 assets,
                 (open ? counted : "") + headline + " – Muster discovery",
@@ -121,9 +144,11 @@ record TokenPage(
                 view.size(),
                 seats(view),
                 List.copyOf(facts),
-                view.members().stream().map(Member::of).toList(),
+                rows(view.members(), reportChars),
                 !view.surplus().isEmpty(),
-                view.surplus().stream().map(Member::of).toList(),
+                rows(view.surplus(), reportChars),
+                Math.max(0, view.members().size() - ROWS_MAX)
+                        + Math.max(0, view.surplus().size() - ROWS_MAX),
                 open,
                 join,
                 join == null ? List.of() : CloudConfigSamples.of(join.url()));
@@ -135,6 +160,17 @@ record TokenPage(
                 ? Optional.empty()
                 : Optional.of(members.getLast().name() + " has registered. ");
         return latest.orElse("") + headline + ".";
+    }
+
+    boolean hasOmitted() {
+        return omitted > 0;
+    }
+
+    private static List<Member> rows(List<TokenView.Member> members, int reportChars) {
+        return members.stream()
+                .limit(ROWS_MAX)
+                .map(member -> Member.of(member, reportChars))
+                .toList();
     }
 
     private static @Nullable Seats seats(TokenView view) {

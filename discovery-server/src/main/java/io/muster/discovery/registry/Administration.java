@@ -13,9 +13,18 @@ import java.util.Optional;
 /// The operations on tokens that only the service's administrator may perform. Every method waits for the
 /// keyspace. When one throws [RegistryUnavailable], its outcome is unknown; all of them can be repeated.
 public final class Administration {
+    // A page ends with the token that exceeds this.
+    private static final int LISTING_BYTES = 4 << 20;
+
     private final BlockingKeyspace keyspace;
     private final TokenRecordStore records;
     private final Registry.Settings settings;
+
+    /// One page of tokens.
+    ///
+    /// @param bytes an estimate of its memory
+    /// @param next what the next page comes after; empty if there is none
+    public record Listing(List<TokenView> tokens, long bytes, Optional<Token> next) {}
 
     Administration(BlockingKeyspace keyspace, Registry.Settings settings) {
         this.keyspace = keyspace;
@@ -27,13 +36,20 @@ public final class Administration {
     ///
     /// @param after the last token of the previous page; empty for the first page
     /// @param limit the largest number of tokens to return
-    public List<TokenView> list(Optional<Token> after, int limit) throws RegistryUnavailable {
+    public Listing list(Optional<Token> after, int limit) throws RegistryUnavailable {
         List<TokenView> listed = new ArrayList<>();
+        long bytes = 0;
+        int seen = 0;
         for (Token token : new Shards(keyspace).tokens(after, limit)) {
-            TokenViewBuilder.of(TokenContents.read(token, keyspace), Map.of(), settings)
-                    .ifPresent(listed::add);
+            Optional<TokenView> view =
+                    TokenViewBuilder.of(TokenContents.read(token, keyspace), _ -> Optional.empty(), settings);
+            view.ifPresent(listed::add);
+            bytes += view.map(TokenView::bytes).orElse(0L);
+            if (++seen == limit || bytes > LISTING_BYTES) {
+                return new Listing(listed, bytes, Optional.of(token));
+            }
         }
-        return listed;
+        return new Listing(listed, bytes, Optional.empty());
     }
 
     /// Changes the number of members that a token asks for. Nodes that already wait keep the old number until

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The boot reports of nodes, one text for each registration. A later report replaces the earlier one.
 ///
@@ -57,13 +58,14 @@ public record BootReportStore(BlockingKeyspace keyspace, RegistryUsage usage) {
         return keyspace.find(token.reportsKey().child(id)).map(event -> read(event.node()));
     }
 
-    Map<String, BootReport> of(Token token) throws RegistryUnavailable {
-        Map<String, BootReport> reports = new HashMap<>();
+    /// A token's reports by ID. They are parsed on demand, because those of deleted registrations may be many.
+    Function<String, Optional<BootReport>> of(Token token) throws RegistryUnavailable {
+        Map<String, Node> reports = new HashMap<>();
         Optional<Event> listing = keyspace.find(token.reportsKey());
         if (listing.isPresent()) {
-            listing.get().node().nodes().forEach(node -> reports.put(node.key().name(), read(node)));
+            listing.get().node().nodes().forEach(node -> reports.put(node.key().name(), node));
         }
-        return reports;
+        return id -> Optional.ofNullable(reports.get(id)).map(BootReportStore::read);
     }
 
     private static BootReport read(Node node) {

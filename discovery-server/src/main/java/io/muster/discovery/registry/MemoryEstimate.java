@@ -10,6 +10,9 @@ final class MemoryEstimate {
     /// A registration or a report without its texts.
     private static final int ENTRY = 256;
 
+    /// A URL without its text.
+    private static final int URL = 48;
+
     /// The reserve for each missing founder. It lets a bootstrap finish that is under way.
     private static final int FOUNDER = 512;
 
@@ -33,6 +36,15 @@ final class MemoryEstimate {
     /// @param text the report as stored
     static long ofReport(String text) {
         return ENTRY + ofText(text);
+    }
+
+    /// A member in a view, where its value is also split into a name and URLs.
+    static long ofView(TokenView.Member member) {
+        return ENTRY
+                + ofText(member.id())
+                + 2 * ofText(member.value())
+                + (long) URL * member.peerUrls().size()
+                + member.report().map(report -> ofText(report.text())).orElse(0L);
     }
 
     private static long ofText(String text) {

@@ -3,6 +3,7 @@ package io.muster.discovery.registry;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The view of a token for people. Only the token's name gives access, unless `secret` is set. Immutable.
 ///
@@ -25,6 +26,13 @@ public record TokenView(
     public TokenView {
         members = List.copyOf(members);
         surplus = List.copyOf(surplus);
+    }
+
+    /// An estimate of the memory of this view's registrations and reports.
+    public long bytes() {
+        return Stream.concat(members.stream(), surplus.stream())
+                .mapToLong(MemoryEstimate::ofView)
+                .sum();
     }
 
     /// The progress of the bootstrap.

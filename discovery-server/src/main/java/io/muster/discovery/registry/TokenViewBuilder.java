@@ -6,14 +6,15 @@ import io.muster.discovery.registry.TokenView.Member;
 import io.muster.keyspace.Node;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// The builder of a [TokenView] from the token's nodes, record and reports.
 final class TokenViewBuilder {
     private TokenViewBuilder() {}
 
-    static Optional<TokenView> of(TokenContents contents, Map<String, BootReport> reports, Registry.Settings settings) {
+    static Optional<TokenView> of(
+            TokenContents contents, Function<String, Optional<BootReport>> reports, Registry.Settings settings) {
         Optional<TokenRecord> tokenRecord = contents.tokenRecord();
         Optional<Instant> expired = tokenRecord
                 .flatMap(known -> Optional.ofNullable(known.expired()))
@@ -53,14 +54,15 @@ final class TokenViewBuilder {
         return contents.isComplete() ? new TokenView.Complete(contents.completed()) : new TokenView.Waiting(missing);
     }
 
-    private static Member member(Node node, Optional<TokenRecord> tokenRecord, Map<String, BootReport> reports) {
+    private static Member member(
+            Node node, Optional<TokenRecord> tokenRecord, Function<String, Optional<BootReport>> reports) {
         String id = node.key().name();
         Optional<Instant> registered =
                 tokenRecord.map(known -> known.claims().get(id)).map(Claim::at);
         return member(id, String.valueOf(node.value()), registered, Optional.ofNullable(node.expiration()), reports);
     }
 
-    private static Member member(String id, Claim claim, Map<String, BootReport> reports) {
+    private static Member member(String id, Claim claim, Function<String, Optional<BootReport>> reports) {
         return member(id, String.valueOf(claim.value()), Optional.of(claim.at()), Optional.empty(), reports);
     }
 
@@ -69,8 +71,8 @@ final class TokenViewBuilder {
             String value,
             Optional<Instant> registered,
             Optional<Instant> lapses,
-            Map<String, BootReport> reports) {
-        Optional<BootReport> report = Optional.ofNullable(reports.get(id));
+            Function<String, Optional<BootReport>> reports) {
+        Optional<BootReport> report = reports.apply(id);
         try {
             return switch (Registration.parse(value)) {
                 case Registration.Named named ->

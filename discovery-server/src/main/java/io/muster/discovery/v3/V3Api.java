@@ -1,5 +1,7 @@
 package io.muster.discovery.v3;
 
+import io.muster.admission.Audience;
+import io.muster.admission.Budget;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
@@ -31,6 +33,8 @@ public final class V3Api implements AutoCloseable {
     private final KeyReader reader;
     private final KeyWriter writer;
     private final TokenAccess access;
+    private final Function<GrpcCaller, GrpcReply<Runnable>> newWatch;
+    private final Budget watchBytes;
 
     // Requests may wait for the keyspace.
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -40,7 +44,16 @@ public final class V3Api implements AutoCloseable {
             Thread.ofPlatform().name("v3 events").daemon().factory());
 
     /// @param newToken rejects a client that makes too many tokens
-    public V3Api(Backend backend, Registry registry, Function<GrpcCaller, Optional<Refusal>> newToken) {
+    /// @param newWatch counts a watch beyond a call's first, and returns what to run at its end
+    /// @param watchBytes the budget for the memory of watches
+    public V3Api(
+            Backend backend,
+            Registry registry,
+            Function<GrpcCaller, Optional<Refusal>> newToken,
+            Function<GrpcCaller, GrpcReply<Runnable>> newWatch,
+            Budget watchBytes) {
+        this.newWatch = newWatch;
+        this.watchBytes = watchBytes;
         this.access = new TokenAccess(backend, registry);
         this.reader = new KeyReader(access);
         this.writer = new KeyWriter(access, newToken);
@@ -64,13 +77,14 @@ public final class V3Api implements AutoCloseable {
     public Services services() {
         return new Services("this is a discovery service for new clusters, with Range, Put and Watch of the keys below"
                         + " /_etcd/registry/TOKEN/")
-                        .single(Methods.RANGE, blocking((request, _) -> reader.read(request)))
-                        .single(Methods.PUT, blocking(writer::write))
+                        .single(Methods.RANGE, Audience.TOKEN_HOLDERS, blocking((request, _) -> reader.read(request)))
+                        .single(Methods.PUT, Audience.TOKEN_HOLDERS, blocking(writer::write))
                         .single(
                                 Methods.AUTHENTICATE,
+                                Audience.ANYONE,
                                 (_, _) -> CompletableFuture.completedFuture(GrpcReply.refuse(
                                         Code.FAILED_PRECONDITION, "etcdserver: authentication is not enabled")))
-                        .stream(Methods.WATCH, this::watch);
+                        .stream(Methods.WATCH, Audience.TOKEN_HOLDERS, this::watch);
     }
 
     @Override
@@ -80,7 +94,8 @@ public final class V3Api implements AutoCloseable {
     }
 
     private Stream<WatchRequest> watch(Stream.Answers<WatchResponse> answers, GrpcCaller caller) {
-        return new WatchStream(access, answers, threads, events);
+        return new WatchStream(
+                access, answers, new WatchQuota(() -> newWatch.apply(caller), watchBytes), threads, events);
     }
 
     private interface Blocking<Q, A> {

@@ -25,6 +25,7 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
 
     private final TokenAccess access;
     private final Stream.Answers<WatchResponse> answers;
+    private final WatchQuota quota;
     private final Executor threads;
     private final Executor events;
 
@@ -35,9 +36,15 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
 
     /// @param threads may block
     /// @param events has a single thread, which sends events
-    WatchStream(TokenAccess access, Stream.Answers<WatchResponse> answers, Executor threads, Executor events) {
+    WatchStream(
+            TokenAccess access,
+            Stream.Answers<WatchResponse> answers,
+            WatchQuota quota,
+            Executor threads,
+            Executor events) {
         this.access = access;
         this.answers = answers;
+        this.quota = quota;
         this.threads = threads;
         this.events = events;
     }
@@ -56,6 +63,7 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
     public synchronized void close() {
         closed = true;
         watches.values().forEach(KeyWatch::close);
+        watches.keySet().forEach(quota::release);
         watches.clear();
     }
 
@@ -69,14 +77,14 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
     @Override
     public synchronized void ended(KeyWatch watch, String reason) {
         if (watches.get(watch.id()) == watch) {
-            cancel(watch.id(), reason);
+            abort(reason);
         }
     }
 
     private void carryOut(WatchRequest request) {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
-            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId(), "");
+            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> tellProgress();
             case REQUESTUNION_NOT_SET -> {}
         }
@@ -92,7 +100,7 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
         try {
             token = access.resolve(name.get());
         } catch (RegistryUnavailable e) {
-            refuse(request, String.valueOf(e.getMessage()));
+            abort(String.valueOf(e.getMessage()));
             return;
         }
         KeyWatch watch;
@@ -115,6 +123,16 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
                 refuse(request, "a call has " + WATCHES_MAX + " watches at most; cancel some, or call again");
                 return;
             }
+            Optional<String> excess = quota.acquire(id, request);
+            if (excess.isPresent()) {
+                // etcd's discovery has one watch per call. Other clients keep the watches that they have.
+                if (watches.isEmpty()) {
+                    abort(excess.get());
+                } else {
+                    refuse(request, excess.get());
+                }
+                return;
+            }
             long index = access.keyspace(token).index();
             watch = new KeyWatch(access.keyspace(token), token, request, id, index, this, threads, events);
             watches.put(id, watch);
@@ -133,14 +151,18 @@ final class WatchStream implements Stream<WatchRequest>, KeyWatch.Listener {
                 .build());
     }
 
-    private synchronized void cancel(long id, String reason) {
+    // For temporary failures. etcd's discovery would replace a cancelled watch at once, and for ever.
+    private synchronized void abort(String reason) {
+        close();
+        answers.abort(reason);
+    }
+
+    private synchronized void cancel(long id) {
         KeyWatch watch = watches.remove(id);
         if (watch != null) {
             watch.close();
-            answers.send(answer(id, watch.seen())
-                    .setCanceled(true)
-                    .setCancelReason(reason)
-                    .build());
+            quota.release(id);
+            answers.send(answer(id, watch.seen()).setCanceled(true).build());
         }
     }
 

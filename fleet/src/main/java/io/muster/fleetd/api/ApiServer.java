@@ -1,12 +1,10 @@
 package io.muster.fleetd.api;
 
+import io.muster.admission.Nesting;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.keyspace.server.tls.UnusableTls;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.URLDecoder;
@@ -16,18 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.UriCompliance;
-import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -46,17 +42,14 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 /// The sockets of the API. It is small on purpose: the daemon idles on every machine.
 public final class ApiServer implements AutoCloseable {
     private static final Pattern VERSIONED = Pattern.compile("/(?:fleet/v1|v1-alpha)(?<rest>/.*)?");
-    private static final int BODY_MAX = 4 << 20;
-    private static final int SMALL_BODY = 16 << 10;
     private static final int THREADS_MAX = 16;
     private static final int THREADS_MIN = 2;
-    private static final ApiAnswer TOO_LARGE = ApiAnswer.error(413, "a body may have " + BODY_MAX + " bytes at most");
 
     private final Server server;
     private final HttpConnectionFactory http;
     private final Entrance entrance;
-    // parsing multiplies the size of a body, so large ones take turns
-    private final Semaphore largeBody = new Semaphore(1, true);
+    private final Bodies bodies = new Bodies();
+    private final SlowClients slowClients;
     private volatile FleetApi api;
     private volatile Access access;
 
@@ -68,6 +61,7 @@ public final class ApiServer implements AutoCloseable {
         // an answer may wait for another machine, and must not keep others waiting
         threads.setVirtualThreadsExecutor(VirtualThreads.getDefaultVirtualThreadsExecutor());
         this.server = new Server(threads);
+        this.slowClients = new SlowClients(server);
         HttpConfiguration configuration = new HttpConfiguration();
         configuration.setSendServerVersion(false);
         // names are checked where they are used, and refused with the API's own words
@@ -90,6 +84,11 @@ public final class ApiServer implements AutoCloseable {
     public void admit(Access others) throws UnusableTls {
         entrance.secure(others.tls());
         access = others;
+    }
+
+    /// Sets the timeout for slow clients.
+    public void clientTimeout(Duration timeout) {
+        slowClients.timeout(timeout);
     }
 
     /// Answers by another API from now on.
@@ -158,6 +157,7 @@ public final class ApiServer implements AutoCloseable {
     public void start() throws IOException {
         try {
             server.start();
+            slowClients.start();
         } catch (Exception e) {
             throw new IOException("the API cannot listen: " + e.getMessage(), e);
         }
@@ -189,6 +189,9 @@ public final class ApiServer implements AutoCloseable {
             return ApiAnswer.error(403, refusal.get());
         }
         String path = Optional.ofNullable(request.getHttpURI().getPath()).orElse("/");
+        if (Nesting.isTooDeep(path)) {
+            return ApiAnswer.error(400, Nesting.DEEP_PATH);
+        }
         Matcher versioned = VERSIONED.matcher(path);
         if (!versioned.matches()) {
             return ApiAnswer.error(path.equals("/") ? 405 : 404, "");
@@ -201,36 +204,25 @@ public final class ApiServer implements AutoCloseable {
                     .toList();
             Map<String, List<String>> query = Request.extractQueryParameters(request).stream()
                     .collect(Collectors.toMap(Fields.Field::getName, Fields.Field::getValues));
-            return withBody(
+            var route = FleetApi.route(request.getMethod(), parts);
+            return bodies.read(
                     request,
-                    body -> api.answer(new ApiRequest(
-                            request.getMethod(),
-                            parts,
-                            query,
-                            request.getHeaders().getValuesList(HttpHeader.CONTENT_TYPE),
-                            new String(body, StandardCharsets.UTF_8))));
+                    route.route().body(),
+                    body -> api.answer(
+                            route.target(),
+                            new ApiRequest(
+                                    request.getMethod(),
+                                    parts,
+                                    query,
+                                    request.getHeaders().getValuesList(HttpHeader.CONTENT_TYPE),
+                                    body)));
         } catch (IllegalArgumentException e) {
             return ApiAnswer.error(400, String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return ApiAnswer.error(400, "unable to read body: " + e.getMessage());
-        }
-    }
-
-    private ApiAnswer withBody(Request request, Function<byte[], ApiAnswer> handler) throws IOException {
-        if (request.getLength() > BODY_MAX) {
-            return TOO_LARGE;
-        }
-        InputStream in = Content.Source.asInputStream(request);
-        byte[] start = in.readNBytes(SMALL_BODY);
-        if (start.length < SMALL_BODY) {
-            return handler.apply(start);
-        }
-        largeBody.acquireUninterruptibly();
-        try {
-            byte[] body = new SequenceInputStream(new ByteArrayInputStream(start), in).readNBytes(BODY_MAX + 1);
-            return body.length > BODY_MAX ? TOO_LARGE : handler.apply(body);
-        } finally {
-            largeBody.release();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return ApiAnswer.error(503, "fleetd is stopping");
         }
     }
 

@@ -1,5 +1,7 @@
 package io.muster.fleetd.api;
 
+import io.muster.admission.Budget;
+import io.muster.admission.Reservation;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.util.Optional;
@@ -15,6 +17,10 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 /// The first protocol of connections from elsewhere: TLS when there are files for it, else plain HTTP. It may change
 /// while the sockets are open, as they cannot be opened again.
 final class Entrance extends AbstractConnectionFactory {
+    private static final int CONNECTIONS_MAX = 500;
+
+    // local clients do not count, so strangers cannot lock them out
+    private final Budget connections = new Budget(CONNECTIONS_MAX + " connections", CONNECTIONS_MAX);
     private final HttpConnectionFactory http;
     private volatile ConnectionFactory first;
 
@@ -47,6 +53,21 @@ final class Entrance extends AbstractConnectionFactory {
 
     @Override
     public Connection newConnection(Connector connector, EndPoint endPoint) {
-        return first.newConnection(connector, endPoint);
+        Connection connection = first.newConnection(connector, endPoint);
+        Reservation place = connections.reserve();
+        connection.addEventListener(new Connection.Listener() {
+            @Override
+            public void onOpened(Connection opened) {
+                if (!place.grow(1)) {
+                    endPoint.close();
+                }
+            }
+
+            @Override
+            public void onClosed(Connection closed) {
+                place.close();
+            }
+        });
+        return connection;
     }
 }

@@ -1,5 +1,9 @@
 package io.muster.fleetd.api;
 
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
+import io.muster.admission.RouteTable;
 import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
@@ -8,9 +12,12 @@ import io.muster.fleetd.store.Answer;
 import io.muster.fleetd.store.Question;
 import io.muster.keyspace.Key;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +25,18 @@ import org.slf4j.LoggerFactory;
 public final class FleetApi {
     private static final Logger LOG = LoggerFactory.getLogger(FleetApi.class);
     private static final String GET = "GET";
+
+    /// The prefix of the routes' paths. The server maps other versions to it.
+    private static final String PREFIX = "/fleet/v1";
+
+    private static final Body JSON = Body.json(4 << 20);
+    private static final Body NONE = new Body(Body.Format.IGNORED, JSON.maxBytes());
+    private static final RouteTable<String, Resource> ROUTES = routes();
+
+    /// What serves a route.
+    interface Resource {
+        ApiAnswer answer(FleetApi api, ApiRequest request);
+    }
 
     private final UnitsResource units;
     private final StateResource states;
@@ -50,77 +69,102 @@ public final class FleetApi {
         this.pageSize = pageSize;
     }
 
-    ApiAnswer answer(ApiRequest request) {
+    // Each resource rejects methods itself, in fleet's words.
+    private static RouteTable<String, Resource> routes() {
+        RouteTable<String, Resource> table = new RouteTable<>("fleet", Set.of(Audience.ADMIN));
+        add(table, "", NONE, (_, _) -> ApiAnswer.error(405, ""));
+        add(table, "/units", NONE, onlyGet((api, request) -> api.paged(request, api.units::list)));
+        add(table, "/units/{name}", JSON, FleetApi::unit);
+        add(table, "/units/{name}/status", NONE, onlyGet((api, request) -> api.printouts.status(name(request))));
+        add(
+                table,
+                "/units/{name}/journal",
+                NONE,
+                onlyGet((api, request) -> api.printouts.journal(request, name(request))));
+        add(
+                table,
+                "/state",
+                NONE,
+                onlyGet((api, request) -> api.paged(request, page -> api.states.list(request, page))));
+        add(table, "/state/{name}", NONE, onlyGet((api, request) -> api.states.one(name(request))));
+        add(table, "/machines", JSON, FleetApi::machines);
+        add(table, "/moves", JSON, FleetApi::move);
+        add(table, "/closed/{name}", NONE, FleetApi::closed);
+        add(table, "/discovery", NONE, (_, request) -> discovery(request));
+        add(
+                table,
+                "/metrics",
+                NONE,
+                onlyGet((api, _) -> new ApiAnswer(200, "text/plain; version=0.0.4", api.metrics.get())));
+        add(table, "/*", NONE, (_, _) -> ApiAnswer.error(404, ""));
+        return table;
+    }
+
+    private static void add(RouteTable<String, Resource> table, String path, Body body, Resource resource) {
+        table.add(new Route(Route.ANY_METHOD, PREFIX + path, Audience.ADMIN, body), resource);
+    }
+
+    private static Resource onlyGet(Resource resource) {
+        return (api, request) ->
+                request.method().equals(GET) ? resource.answer(api, request) : ApiAnswer.onlySupported(GET);
+    }
+
+    /// The route of a request.
+    ///
+    /// @param parts the decoded segments below the version, which may contain slashes
+    static RouteTable.Entry<String, Resource> route(String method, List<String> parts) {
+        String path =
+                parts.stream().map(part -> "/" + part.replace("/", "%2F")).collect(Collectors.joining("", PREFIX, ""));
+        return Objects.requireNonNull(ROUTES.find(method, path, path), "the last route matches every path");
+    }
+
+    ApiAnswer answer(Resource resource, ApiRequest request) {
         if (!connected.getAsBoolean()) {
             return ApiAnswer.error(503, "fleet server unable to communicate with etcd");
         }
         try {
-            return switch (request.path().size()) {
-                case 0 -> ApiAnswer.error(405, "");
-                case 1 -> collection(request, request.path().getFirst());
-                case 2 ->
-                    item(request, request.path().getFirst(), request.path().getLast());
-                case 3 -> printout(request, request.path());
-                default -> ApiAnswer.error(404, "");
-            };
+            return resource.answer(this, request);
         } catch (KeyspaceUnavailable e) {
             LOG.warn("no answer for {} {}: {}", request.method(), request.path(), e.getMessage());
             return ApiAnswer.error(500, "");
         }
     }
 
-    private ApiAnswer collection(ApiRequest request, String name) {
-        boolean reads = request.method().equals(GET);
-        return switch (name) {
-            case "units" -> reads ? paged(request, units::list) : ApiAnswer.onlySupported(GET);
-            case "state" -> reads ? paged(request, page -> states.list(request, page)) : ApiAnswer.onlySupported(GET);
-            case "machines" ->
-                switch (request.method()) {
-                    case GET -> paged(request, page -> machines.list(request, page));
-                    case "PATCH" -> machines.patch(request.body());
-                    default -> ApiAnswer.onlySupported("GET and PATCH");
-                };
-            case "moves" ->
-                request.method().equals("POST") ? moves.move(request.body()) : ApiAnswer.onlySupported("POST");
-            case "discovery" ->
-                reads
-                        ? new ApiAnswer(200, ApiAnswer.JSON, DiscoveryDocument.text())
-                        : ApiAnswer.error(400, "only HTTP GET supported against this resource");
-            case "metrics" ->
-                reads ? new ApiAnswer(200, "text/plain; version=0.0.4", metrics.get()) : ApiAnswer.onlySupported(GET);
-            default -> ApiAnswer.error(404, "");
+    private ApiAnswer unit(ApiRequest request) {
+        return isPossible(name(request)) || request.method().equals("PUT")
+                ? units.one(request, name(request))
+                : ApiAnswer.error(404, "");
+    }
+
+    private ApiAnswer machines(ApiRequest request) {
+        return switch (request.method()) {
+            case GET -> paged(request, page -> machines.list(request, page));
+            case "PATCH" -> machines.patch(request.body());
+            default -> ApiAnswer.onlySupported("GET and PATCH");
         };
     }
 
-    private ApiAnswer item(ApiRequest request, String collection, String name) {
-        // a name such as `..` is that of no key
-        boolean possible = !name.isEmpty() && Key.of(name).path().equals("/" + name) && !name.contains("/");
-        return switch (collection) {
-            case "units" ->
-                possible || (request.method().equals("PUT") && !name.isEmpty())
-                        ? units.one(request, name)
-                        : ApiAnswer.error(404, "");
-            case "closed" -> possible ? moves.closed(request.method(), name) : ApiAnswer.error(404, "");
-            case "state" -> {
-                if (name.isEmpty()) {
-                    yield ApiAnswer.error(404, "");
-                }
-                yield request.method().equals(GET) ? states.one(name) : ApiAnswer.onlySupported(GET);
-            }
-            default -> ApiAnswer.error(404, "");
-        };
+    private ApiAnswer move(ApiRequest request) {
+        return request.method().equals("POST") ? moves.move(request.body()) : ApiAnswer.onlySupported("POST");
     }
 
-    private ApiAnswer printout(ApiRequest request, List<String> path) {
-        String kind = path.getFirst().equals("units") ? path.getLast() : "";
-        if (!kind.equals("status") && !kind.equals("journal")) {
-            return ApiAnswer.error(404, "");
-        }
-        if (!request.method().equals(GET)) {
-            return ApiAnswer.onlySupported(GET);
-        }
-        String unit = path.get(1);
-        return kind.equals("status") ? printouts.status(unit) : printouts.journal(request, unit);
+    private ApiAnswer closed(ApiRequest request) {
+        return isPossible(name(request)) ? moves.closed(request.method(), name(request)) : ApiAnswer.error(404, "");
+    }
+
+    private static ApiAnswer discovery(ApiRequest request) {
+        return request.method().equals(GET)
+                ? new ApiAnswer(200, ApiAnswer.JSON, DiscoveryDocument.text())
+                : ApiAnswer.error(400, "only HTTP GET supported against this resource");
+    }
+
+    private static String name(ApiRequest request) {
+        return request.path().get(1);
+    }
+
+    // a name such as `..` is that of no key
+    private static boolean isPossible(String name) {
+        return Key.of(name).path().equals("/" + name) && !name.contains("/");
     }
 
     private interface Collection {

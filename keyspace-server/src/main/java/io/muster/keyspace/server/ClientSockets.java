@@ -1,12 +1,17 @@
 package io.muster.keyspace.server;
 
 import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.process.ListenSockets;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.ServerTls;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// The listening sockets of a server. They are bound before anything is written or registered, so that a port
 /// in use leaves no trace. Clients that connect early wait until the server accepts them.
 public final class ClientSockets implements AutoCloseable {
-    private static final int BACKLOG = 1024;
-
     private final List<ServerSocketChannel> channels = new ArrayList<>();
 
     private ClientSockets() {}
@@ -69,32 +72,51 @@ public final class ClientSockets implements AutoCloseable {
     ///
     /// @param flag the flag that sets the address, without dashes
     public static ServerSocketChannel bind(ServerUrl endpoint, String flag) throws StartFailure {
-        InetSocketAddress address = endpoint.socketAddress();
-        if (address.isUnresolved()) {
-            throw new StartFailure("cannot listen on " + endpoint + ": the host '" + endpoint.host()
-                    + "' is unknown; set --" + flag + " to an address of this machine");
-        }
-        ServerSocketChannel channel = null;
         try {
-            channel = ServerSocketChannel.open();
-            return channel.bind(address, BACKLOG);
+            return ListenSockets.bind(resolved(endpoint, flag));
         } catch (IOException e) {
-            if (channel != null) {
-                close(channel);
+            throw failure(endpoint, flag, e);
+        }
+    }
+
+    /// Checks that an address belongs to this machine, without binding it.
+    static void check(ServerUrl endpoint, String flag) throws StartFailure {
+        SocketAddress address = resolved(endpoint, flag);
+        try {
+            if (address instanceof UnixDomainSocketAddress unix) {
+                ListenSockets.check(unix.getPath());
+            } else if (address instanceof InetSocketAddress inet && !isLocal(inet.getAddress())) {
+                throw new IOException("no network interface has this address");
             }
-            throw new StartFailure(
-                    "cannot listen on " + endpoint + ": " + Reason.of(e) + "; stop what uses the port, or set --" + flag
-                            + " to another address of this machine",
-                    e);
+        } catch (IOException e) {
+            throw failure(endpoint, flag, e);
         }
     }
 
     /// Closes a socket. It may be closed already.
     public static void close(ServerSocketChannel channel) {
-        try {
-            channel.close();
-        } catch (IOException e) {
-            throw new IllegalStateException("a listening socket cannot be closed", e);
+        ListenSockets.close(channel);
+    }
+
+    private static boolean isLocal(InetAddress address) throws IOException {
+        return address.isAnyLocalAddress()
+                || address.isLoopbackAddress()
+                || NetworkInterface.getByInetAddress(address) != null;
+    }
+
+    private static SocketAddress resolved(ServerUrl endpoint, String flag) throws StartFailure {
+        SocketAddress address = endpoint.socketAddress();
+        if (address instanceof InetSocketAddress inet && inet.isUnresolved()) {
+            throw new StartFailure("cannot listen on " + endpoint + ": the host '" + endpoint.host()
+                    + "' is unknown; set --" + flag + " to an address of this machine");
         }
+        return address;
+    }
+
+    private static StartFailure failure(ServerUrl endpoint, String flag, IOException cause) {
+        return new StartFailure(
+                "cannot listen on " + endpoint + ": " + Reason.of(cause) + "; stop what uses the port, or set --" + flag
+                        + " to another address of this machine",
+                cause);
     }
 }

@@ -153,7 +153,13 @@ final class ClusterStart {
     /// The founders from the DNS.
     static InitialCluster lookUp(ServerConfig config, ClusterSource.DnsRecords recorded) throws StartFailure {
         try {
-            return SrvCluster.lookUp(recorded.domain(), recorded.token(), config.name(), config.peerUrls(), LOG::info);
+            return SrvCluster.lookUp(
+                    recorded.domain(),
+                    recorded.service(),
+                    recorded.token(),
+                    config.name(),
+                    config.peerUrls(),
+                    LOG::info);
         } catch (IllegalArgumentException e) {
             throw new StartFailure("error setting up initial cluster: " + e.getMessage(), e);
         }

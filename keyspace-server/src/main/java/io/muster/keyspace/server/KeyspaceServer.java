@@ -15,6 +15,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
 import io.muster.keyspace.server.process.LeveledLogs;
+import io.muster.keyspace.server.process.LogOutputs;
 import io.muster.keyspace.server.process.OffsetClock;
 import io.muster.keyspace.server.process.ProcessName;
 import io.muster.keyspace.server.process.StartFailure;
@@ -28,6 +29,7 @@ import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -172,16 +174,23 @@ public final class KeyspaceServer implements RunningServer {
     }
 
     private static int run(List<String> args) {
+        // The log may be redirected; the reason for a failed start is not.
+        PrintStream stderr = System.err;
         try {
             return switch (Invocation.of(args, System.getenv())) {
                 case Invocation.Print print -> {
                     System.out.print(print.text());
                     yield 0;
                 }
+                case Invocation.Check check -> {
+                    ConfigCheck result = ConfigCheck.of(check.config());
+                    System.out.print(result.report());
+                    yield result.passed() ? 0 : StartFailure.REFUSED;
+                }
                 case Invocation.Serve serve -> serve(serve.config());
             };
         } catch (StartFailure failure) {
-            System.err.println(failure.getMessage());
+            stderr.println(failure.getMessage());
             return failure.exitCode();
         }
     }
@@ -191,6 +200,7 @@ public final class KeyspaceServer implements RunningServer {
             // The property is read once, when the first logger is created.
             System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "debug");
         }
+        LogOutputs.install(config.logging().outputs());
         if (config.logging().json()) {
             LeveledLogs.writeJson();
         }
@@ -214,7 +224,7 @@ public final class KeyspaceServer implements RunningServer {
         }
         ClientSockets sockets = ClientSockets.bind(urls, "listen-metrics-urls");
         log().info("serving metrics on {}", urls);
-        return Optional.of(MonitoringPort.start(sockets.listeners(urls, tls.clients()), api));
+        return Optional.of(MonitoringPort.start(sockets.listeners(urls, tls.metricsAndProxy()), api));
     }
 
     private static Member startMember(
@@ -228,7 +238,11 @@ public final class KeyspaceServer implements RunningServer {
                 .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
                 .toList();
         boolean changeable = config.dialect() == Dialect.V0_4;
-        PeerPort peerPort = new PeerPort(listen, tls.toPeers(), cluster -> new MachinePeerApi(cluster, changeable));
+        PeerPort peerPort = new PeerPort(
+                listen,
+                tls.toPeers(),
+                config.clients().v2() ? cluster -> new MachinePeerApi(cluster, changeable) : null,
+                config.clients().limits().patience());
         try {
             return Member.start(
                     new MemberSettings(

@@ -56,9 +56,9 @@ public final class ProxyServer implements RunningServer {
             throws InterruptedException {
         ClusterEndpoints endpoints = new ClusterEndpoints(file, known, listed(config), config.proxy(), tls.toPeers());
         ProxyPort port = ProxyPort.start(
-                sockets.listeners(config.addresses().listenClients(), tls.clients()),
+                sockets.listeners(config.addresses().listenClients(), tls.metricsAndProxy()),
                 endpoints,
-                tls.toPeers(),
+                tls.toClientPorts(),
                 config.proxy(),
                 config.clients(),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));

@@ -38,12 +38,17 @@ final class ResumedMember {
     /// @throws StartFailure when the configuration is that of another member of the same cluster, because
     ///     two members with one identity lose data
     static Membership of(ServerConfig config, MemberIdentity identity) throws StartFailure {
-        if (!config.forceNewCluster()) {
-            new ResumedMember(config, identity).refuseConfigurationOfAnother();
-        }
+        check(config, identity);
         warning(config, identity).ifPresent(LOG::warn);
         return new Membership(
                 identity.clusterId(), config.member(identity.memberId()), identity.members(), identity.founders());
+    }
+
+    /// Fails as [#of] does.
+    static void check(ServerConfig config, MemberIdentity identity) throws StartFailure {
+        if (!config.forceNewCluster()) {
+            new ResumedMember(config, identity).refuseConfigurationOfAnother();
+        }
     }
 
     /// The flags that are ignored, and how to change what they are about.

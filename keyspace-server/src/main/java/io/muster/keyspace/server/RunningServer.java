@@ -10,6 +10,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.raft.WrittenState;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         config.logging().levels().apply();
         StartLog.greet(config, log);
-        WrittenState written = takeOver(config);
+        WrittenState written = takeOver(config, log);
         boolean proxy = isProxy(config, log);
         if (!proxy) {
             StartLog.describe(config, log);
@@ -65,9 +66,10 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     }
 
     // Another etcd may have run here, with the same flags.
-    private static @Nullable WrittenState takeOver(ServerConfig config) throws StartFailure {
+    private static @Nullable WrittenState takeOver(ServerConfig config, Logger log) throws StartFailure {
         try {
-            Optional<WrittenState> written = Takeover.prepare(config.data(), config.name(), config.forceNewCluster());
+            Optional<WrittenState> written = Takeover.prepare(
+                    config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, log::warn));
             if (V04Takeover.isDue(config.dataDir())) {
                 // etcd 0.4 locks nothing, but while it runs, it uses the same port.
                 ClientSockets.checkPeers(config.addresses().listenPeers());
@@ -79,6 +81,12 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         }
     }
 
+    /// The refusal of a directory that holds both a member and a proxy.
+    static StartFailure bothKinds(Path dataDir) {
+        return new StartFailure("invalid datadir. Both member and proxy directories exist in " + dataDir
+                + "; choose another with --data-dir, or remove the directory of the unwanted kind");
+    }
+
     private static boolean isProxy(ServerConfig config, Logger log) throws StartFailure {
         boolean member;
         try {
@@ -88,8 +96,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         }
         boolean proxy = ClusterFile.isProxy(config.dataDir());
         if (member && proxy) {
-            throw new StartFailure("invalid datadir. Both member and proxy directories exist in " + config.dataDir()
-                    + "; choose another with --data-dir, or remove the directory of the unwanted kind");
+            throw bothKinds(config.dataDir());
         }
         boolean asked = config.mode() == ServerMode.PROXY;
         if (member || proxy) {

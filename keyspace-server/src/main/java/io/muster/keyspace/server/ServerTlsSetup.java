@@ -1,10 +1,14 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.OffsetClock;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.tls.SelfSigned;
 import io.muster.keyspace.server.tls.ServerTls;
@@ -13,14 +17,26 @@ import io.muster.keyspace.server.tls.TlsSettings;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The TLS of a server: of its ports, and of its connections to members.
+/// The TLS of a server: of its ports, and of its connections to members. [TlsCheck] validates the same files
+/// without side effects.
 ///
 /// @param clients null when no client port uses TLS
+/// @param metricsAndProxy the same for metrics URLs and a proxy's client URLs
 /// @param peers null when no peer port uses TLS
-record ServerTlsSetup(@Nullable ServerTls clients, @Nullable ServerTls peers, ClientTls toPeers) {
+/// @param toClientPorts for the requests that a proxy forwards
+record ServerTlsSetup(
+        @Nullable ServerTls clients,
+        @Nullable ServerTls metricsAndProxy,
+        @Nullable ServerTls peers,
+        ClientTls toPeers,
+        ClientTls toClientPorts) {
     private static final TlsFiles NO_FILES = new TlsFiles(null, null, List.of());
 
     /// Reads the files, or creates self-signed ones if configured.
@@ -28,47 +44,111 @@ record ServerTlsSetup(@Nullable ServerTls clients, @Nullable ServerTls peers, Cl
     /// @throws StartFailure naming the file, and the certificate if there is one
     static ServerTlsSetup of(ServerConfig config) throws StartFailure {
         try {
-            ServerTls clients = listening(
-                    config.clientTls(),
-                    config.addresses().listenOutside(),
-                    config.dataDir().resolve("fixtures/client"));
-            Path own = config.dataDir().resolve("fixtures/peer");
-            ServerTls peers = listening(
-                    config.peerTls(),
-                    config.mode() == ServerMode.PROXY
-                            ? List.of()
-                            : config.addresses().listenPeers(),
-                    own);
-            TlsFiles files = config.peerTls().files();
-            ClientTls toPeers = config.peerTls().selfSigned()
-                    ? ClientTls.believingAnybody(NO_FILES)
-                    : ClientTls.of(files == null ? NO_FILES : files);
-            return new ServerTlsSetup(clients, peers, toPeers);
+            TlsPolicy policy = TlsPolicy.of(config);
+            ServerTlsSetup setup = of(config, policy);
+            policy.warnings().forEach(log()::warn);
+            peerCertificateWarning(policy).ifPresent(log()::warn);
+            policy.addressCheckNotice().ifPresent(log()::info);
+            return setup;
         } catch (UnusableTls e) {
-            throw new StartFailure("cannot speak TLS: " + e.line(), e);
+            throw new StartFailure(refusal(e), e);
+        } catch (UnusableDataDir e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private static @Nullable ServerTls listening(TlsSettings settings, List<ServerUrl> endpoints, Path own)
-            throws UnusableTls {
-        if (endpoints.stream().noneMatch(ServerUrl::secure)) {
+    private static ServerTlsSetup of(ServerConfig config, TlsPolicy policy) throws UnusableTls {
+        TlsSettings ofClients = config.tls().clients();
+        TlsSettings ofPeers = config.tls().peers();
+        ServerTls clients = null;
+        ServerTls metricsAndProxy = null;
+        ServerTls peers = null;
+        if (TlsPolicy.isSecure(config.addresses().listenOutside())) {
+            TlsFiles files = served(config, ofClients, config.addresses().listenOutside(), "client");
+            clients = ServerTls.of(files, policy.clients(), ofClients.rules());
+            metricsAndProxy = policy.metricsAndProxy().equals(policy.clients())
+                    ? clients
+                    : ServerTls.of(files, policy.metricsAndProxy(), ofClients.rules());
+        }
+        if (TlsPolicy.isSecure(policy.peerUrls())) {
+            peers = ServerTls.of(served(config, ofPeers, policy.peerUrls(), "peer"), policy.peers(), ofPeers.rules());
+        }
+        ClientTls toPeers = ofPeers.selfSigned()
+                ? ClientTls.believingAnybody(NO_FILES, ofPeers.rules().protocols())
+                : dialing(ofPeers, srvDomain(config, policy));
+        ClientTls toClientPorts = forwardsWithClientFiles(policy) ? dialing(ofClients, null) : toPeers;
+        return new ServerTlsSetup(clients, metricsAndProxy, peers, toPeers, toClientPorts);
+    }
+
+    static String refusal(UnusableTls cause) {
+        return "cannot speak TLS: " + cause.line();
+    }
+
+    /// The directory of a self-signed certificate.
+    static Path fixtures(ServerConfig config, String kind) {
+        return config.dataDir().resolve("fixtures").resolve(kind);
+    }
+
+    static boolean forwardsWithClientFiles(TlsPolicy policy) {
+        ServerConfig config = policy.config();
+        return policy.proxyUsesClientFiles()
+                && (config.mode() != ServerMode.MEMBER || ClusterFile.isProxy(config.dataDir()));
+    }
+
+    /// A warning when members with the same settings would reject this member's certificate.
+    static Optional<String> peerCertificateWarning(TlsPolicy policy) throws UnusableTls {
+        TlsSettings peers = policy.config().tls().peers();
+        if (peers.selfSigned() || !TlsPolicy.isSecure(policy.peerUrls())) {
+            return Optional.empty();
+        }
+        Optional<String> rejection = policy.peers().required() ? peers.rejectionAsClient() : Optional.empty();
+        for (ServerUrl url : policy.config().addresses().advertisePeers()) {
+            if (rejection.isEmpty() && url.text().startsWith("https:")) {
+                rejection = peers.rejectionAsServer(url.host());
+            }
+        }
+        return rejection.map(reason -> "members with the same settings will reject " + reason
+                + "; reissue the certificate, or correct the peer TLS settings");
+    }
+
+    private static ClientTls dialing(TlsSettings settings, @Nullable String serverName) throws UnusableTls {
+        return ClientTls.of(Objects.requireNonNullElse(settings.outgoing(), NO_FILES), settings.rules(), serverName);
+    }
+
+    // As in etcd, this applies only to the run that looks up the records.
+    private static @Nullable String srvDomain(ServerConfig config, TlsPolicy policy) {
+        if (!(config.source() instanceof ClusterSource.DnsRecords records)
+                || !policy.checksSrvDomain()
+                || DataDir.inspect(config.dataDir()).isPresent()
+                || ClusterFile.isProxy(config.dataDir())) {
             return null;
         }
-        TlsFiles files = settings.selfSigned() ? selfSigned(endpoints, own, settings.files()) : settings.files();
-        if (files == null) {
-            throw new IllegalStateException("TLS without files for " + endpoints);
-        }
-        return ServerTls.of(files, settings.clientsShowCertificates());
+        log().info(
+                        "https peers must have a certificate for the SRV domain {}, as in etcd 3, because {};"
+                                + " --peer-trusted-ca-file or --compat=2.3 checks their hostnames instead",
+                        records.domain(),
+                        policy.reason());
+        return records.domain();
     }
 
-    private static TlsFiles selfSigned(List<ServerUrl> endpoints, Path own, @Nullable TlsFiles given)
+    private static TlsFiles served(ServerConfig config, TlsSettings settings, List<ServerUrl> endpoints, String kind)
             throws UnusableTls {
+        TlsFiles given = Objects.requireNonNullElse(settings.files(), NO_FILES);
+        if (!settings.selfSigned()) {
+            return given;
+        }
         List<String> hosts = endpoints.stream()
                 .map(ServerUrl::host)
                 .flatMap(host -> host.isEmpty() ? Stream.of("localhost", "127.0.0.1") : Stream.of(host))
                 .distinct()
                 .toList();
-        TlsFiles made = SelfSigned.in(own, hosts, OffsetClock.ofProcess());
-        return new TlsFiles(made.certificate(), made.key(), given == null ? List.of() : given.authorities());
+        TlsFiles made =
+                SelfSigned.in(fixtures(config, kind), hosts, config.tls().selfSignedYears(), OffsetClock.ofProcess());
+        return new TlsFiles(made.certificate(), made.key(), given.authorities());
+    }
+
+    // Not a constant, because the first logger fixes the log level, and a check of the configuration needs none.
+    private static Logger log() {
+        return LoggerFactory.getLogger(ServerTlsSetup.class);
     }
 }

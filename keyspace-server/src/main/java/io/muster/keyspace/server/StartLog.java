@@ -48,7 +48,7 @@ final class StartLog {
 
     // etcd 2.3 accepts requests that are rejected here by default. These lines name the flags that allow
     // them.
-    private static List<String> pages(ClientSettings clients) {
+    static List<String> pages(ClientSettings clients) {
         List<String> lines = new ArrayList<>();
         if (!clients.hosts().equals(AllowedHosts.ANY)) {
             lines.add((clients.hosts().forBrowsers() ? "browsers" : "clients")

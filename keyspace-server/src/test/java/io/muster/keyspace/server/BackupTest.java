@@ -165,7 +165,7 @@ class BackupTest {
 
     private Path backup(String name) throws IOException {
         Backup backup = Backup.of(first.dataDir(), null, root);
-        NewCluster.alone(backup.member()).begin(root.resolve(name), null, backup.image());
+        NewCluster.alone(backup).begin(root.resolve(name), null, backup.image());
         return root.resolve(name);
     }
 

@@ -16,6 +16,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
@@ -61,7 +62,7 @@ class MetricsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"alerts.yaml, 6", "dashboard.json, 8"})
+    @CsvSource({"alerts.yaml, 9", "dashboard.json, 8"})
     void alertsAndDashboardAskForWhatIsThere(String file, int expressions) throws Exception {
         http.send(
                 HttpRequest.newBuilder(URI.create(URL + port + "/v2/keys" + RebootLock.ALL.path() + "/semaphore"))
@@ -69,7 +70,15 @@ class MetricsTest {
                         .PUT(BodyPublishers.ofString("value={\"semaphore\":0,\"max\":1,\"holders\":[\"m1\"]}"))
                         .build(),
                 BodyHandlers.discarding());
-        String metrics = get("/metrics");
+        // Metrics about peers need a peer.
+        http.send(
+                HttpRequest.newBuilder(URI.create(URL + port + "/v2/members"))
+                        .header("Content-Type", "application/json")
+                        .POST(BodyPublishers.ofString("{\"peerURLs\":[\"" + URL + Ports.free() + "\"]}"))
+                        .build(),
+                BodyHandlers.discarding());
+        String metrics = Eventually.await(
+                "a peer", Duration.ofMinutes(1), () -> get("/metrics"), text -> text.contains("Remote="));
         List<String> asked = Pattern.compile("\"?expr\"?: (.*)")
                 .matcher(Files.readString(Path.of("../docs/monitoring", file)))
                 .results()

@@ -96,6 +96,13 @@ final class Servers implements AutoCloseable {
         return server;
     }
 
+    /// Starts a server from a whole command line.
+    RunningServer start(List<String> flags, Map<String, String> variables) throws StartFailure, InterruptedException {
+        RunningServer server = RunningServer.start(ServerConfig.parse(flags, variables));
+        running.add(server);
+        return server;
+    }
+
     /// Starts a proxy that looks at the members five times a second.
     ProxyServer startProxy(Place place, String... more) throws StartFailure, InterruptedException {
         List<String> flags = new ArrayList<>(List.of(

@@ -131,7 +131,7 @@ class V04TakeoverTest {
         assertEquals(Set.of("a"), backup.keys().children().keySet());
 
         Place alone = m2.withData(root.resolve("backup"));
-        NewCluster.alone(backup.member()).begin(alone.dataDir(), null, backup.image());
+        NewCluster.alone(backup).begin(alone.dataDir(), null, backup.image());
         run(alone);
         eventually("the backup serves", () -> isServed(alone, "/a", "last in the log"));
         eventually("it has published itself", () -> status(alone, "/_etcd/machines/m2") == 200);

@@ -44,7 +44,7 @@ public record Quorum(List<Member> members) {
                 left--;
             } else if (!member.isUp()) {
                 down.add(member.name());
-            } else if (member.runsOn(machine, notes)) {
+            } else if (member.isHere() || member.runsOn(machine, notes)) {
                 own++;
             }
         }

@@ -24,6 +24,9 @@ public final class RebootLock {
     /// The key that has all locks below it.
     public static final Key ALL = Key.of("/coreos.com/updateengine/rebootlock");
 
+    /// The directory that has a directory for each named group.
+    public static final Key GROUPS = ALL.child("groups");
+
     // Others may change the lock between reading and writing it.
     private static final int ATTEMPTS = 20;
 
@@ -41,10 +44,13 @@ public final class RebootLock {
             String group) {
         this.submit = submit;
         this.get = get;
-        this.key = group.isEmpty()
-                ? ALL.child("semaphore")
-                : ALL.child("groups/" + V2Request.encodeField(group) + "/semaphore");
+        this.key = (group.isEmpty() ? ALL : GROUPS.child(segment(group))).child("semaphore");
         this.safeguard = new Safeguard(submit, get);
+    }
+
+    /// The key that holds this lock.
+    public Key key() {
+        return key;
     }
 
     /// Reads the lock, and creates it when there is none.
@@ -57,7 +63,7 @@ public final class RebootLock {
         return place(holder, quorum, now -> now.take(holder));
     }
 
-    /// Like [#take], but a machine that has a place already keeps it.
+    /// Like [#take], but a machine that has a slot already keeps it, even if it is told to wait.
     public CompletableFuture<LockOutcome> hold(String holder, Quorum quorum) {
         return place(holder, quorum, now -> now.holders().contains(holder) ? new Done(now, now) : now.take(holder));
     }
@@ -72,34 +78,38 @@ public final class RebootLock {
         return change(now -> now.resize(places));
     }
 
+    /// A name as exactly one segment of a key. The encoding is locksmith's, except for `.` and `..`.
+    static String segment(String name) {
+        return name.equals(".") || name.equals("..") ? name.replace(".", "%2E") : V2Request.encodeField(name);
+    }
+
     private CompletableFuture<LockOutcome> place(String holder, Quorum quorum, Function<Semaphore, LockOutcome> step) {
+        return safeguard
+                .objection(holder, quorum)
+                .thenCompose(objection -> change(now -> unless(objection, step.apply(now))))
+                .thenCompose(outcome -> outcome instanceof Done done
+                        ? confirm(done, holder, quorum)
+                        : CompletableFuture.completedFuture(outcome));
+    }
+
+    /// Checks again, because a machine of another group may have taken a slot at the same moment. Both write their
+    /// slot and note before they check, so at least one sees the other.
+    private CompletableFuture<LockOutcome> confirm(Done slot, String holder, Quorum quorum) {
         return safeguard
                 .note(holder, quorum)
                 .thenCompose(fault -> fault.isPresent()
-                        ? CompletableFuture.completedFuture(fault.get())
-                        : safeguard
-                                .objection(holder, quorum)
-                                .thenCompose(objection -> change(now -> unless(objection, step.apply(now))))
-                                .thenCompose(outcome -> switch (outcome) {
-                                    case Done done -> keep(done, holder, quorum);
-                                    case Refused refused
-                                    when refused.reason() == Reason.UNSAFE -> leave(holder, refused);
-                                    case Refused refused -> CompletableFuture.completedFuture(refused);
-                                }));
-    }
-
-    /// Looks once more, for a machine of another group may have taken a place at the same moment.
-    private CompletableFuture<LockOutcome> keep(Done place, String holder, Quorum quorum) {
-        return safeguard
-                .objection(holder, quorum)
+                        ? CompletableFuture.completedFuture(fault)
+                        : safeguard.objection(holder, quorum))
                 .thenCompose(objection -> objection.isEmpty()
-                        ? CompletableFuture.completedFuture(place)
-                        : leave(holder, objection.get()));
+                        ? CompletableFuture.completedFuture(slot)
+                        : undo(slot, holder, objection.get()));
     }
 
-    /// Two machines that keep their places while each waits for the other would wait for ever.
-    private CompletableFuture<LockOutcome> leave(String holder, Refused reason) {
-        return release(holder).thenApply(_ -> reason);
+    /// Releases the slot only if this request took it. An earlier one is its holder's to release.
+    private CompletableFuture<LockOutcome> undo(Done slot, String holder, Refused reason) {
+        return slot.before().holders().contains(holder)
+                ? CompletableFuture.completedFuture(reason)
+                : release(holder).thenApply(_ -> reason);
     }
 
     /// What the lock itself refuses has the better reason.
@@ -115,12 +125,17 @@ public final class RebootLock {
         return get.apply(new Read(key, false, false, Read.Consistency.LINEARIZABLE))
                 .thenCompose(found -> switch (found) {
                     case Event event -> write(event.node(), step, left);
-                    case Failure failure
-                    when failure.code() == ErrorCode.KEY_NOT_FOUND ->
-                        submit.apply(new Command.Create(key, false, SemaphoreJson.write(Semaphore.FIRST), null))
-                                .thenCompose(created -> again(created, step, left));
+                    case Failure failure when failure.code() == ErrorCode.KEY_NOT_FOUND -> create(step, left);
                     case Failure failure -> CompletableFuture.completedFuture(unavailable(failure));
                 });
+    }
+
+    /// A refused request creates no lock.
+    private CompletableFuture<LockOutcome> create(Function<Semaphore, LockOutcome> step, int left) {
+        return step.apply(Semaphore.FIRST) instanceof Refused refused
+                ? CompletableFuture.completedFuture(refused)
+                : submit.apply(new Command.Create(key, false, SemaphoreJson.write(Semaphore.FIRST), null))
+                        .thenCompose(created -> again(created, step, left));
     }
 
     private CompletableFuture<LockOutcome> write(Node node, Function<Semaphore, LockOutcome> step, int left) {
@@ -134,8 +149,12 @@ public final class RebootLock {
         if (!(wanted instanceof Done(Semaphore before, Semaphore now)) || before.equals(now)) {
             return CompletableFuture.completedFuture(wanted);
         }
+        String value = SemaphoreJson.write(now);
+        if (value.length() > SemaphoreJson.CHARS_MAX) {
+            return CompletableFuture.completedFuture(new Refused(Reason.FULL, "the lock has too many holders"));
+        }
         Condition unchanged = new Condition("", node.modifiedIndex());
-        return submit.apply(new Command.CompareAndSwap(key, SemaphoreJson.write(now), null, unchanged, false))
+        return submit.apply(new Command.CompareAndSwap(key, value, null, unchanged, false))
                 .thenCompose(written -> written instanceof Event
                         ? CompletableFuture.completedFuture(wanted)
                         : again(written, step, left));

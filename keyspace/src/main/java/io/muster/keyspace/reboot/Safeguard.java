@@ -1,6 +1,7 @@
 package io.muster.keyspace.reboot;
 
 import io.muster.keyspace.Command;
+import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
@@ -11,7 +12,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.reboot.LockOutcome.Reason;
 import io.muster.keyspace.reboot.LockOutcome.Refused;
-import io.muster.keyspace.wire.V2Request;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,12 +21,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Refuses reboots that would cost the keyspace its quorum, whatever group the machines are in. A machine's id rarely
-/// tells which member runs there, so each machine with members leaves a note of them when it asks.
+/// tells which member runs there, so each machine with members leaves a note of them with its slot.
 final class Safeguard {
     // Hidden, for it is no lock. Below it is a key for each machine, with ids between commas.
     private static final Key NOTES = RebootLock.ALL.child("_members");
+
+    // Far longer than a reboot. The member of a machine that is away for longer counts as down.
+    private static final Duration NOTE_TTL = Duration.ofDays(7);
+
+    // Beyond this number, only holders keep their notes.
+    private static final int NOTES_MAX = 32;
+    private static final int DELETIONS_MAX = 1_000;
 
     private final Function<KeyCommand, CompletableFuture<Outcome>> submit;
     private final Function<Read, CompletableFuture<Outcome>> get;
@@ -35,15 +44,39 @@ final class Safeguard {
         this.get = get;
     }
 
-    /// Leaves a note of the machine's members, if it has any.
+    /// Leaves a note of a holder's members, if it has any.
     CompletableFuture<Optional<Refused>> note(String machine, Quorum quorum) {
         List<String> members = quorum.here();
-        return members.isEmpty()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : submit.apply(new Command.Set(note(machine), false, String.join(",", members), null, false))
-                        .thenApply(written -> written instanceof Failure failure
-                                ? Optional.of(RebootLock.unavailable(failure))
-                                : Optional.empty());
+        if (members.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return submit.apply(new Command.Set(note(machine), false, String.join(",", members), NOTE_TTL, false))
+                .thenCompose(written -> written instanceof Failure failure
+                        ? CompletableFuture.completedFuture(Optional.of(RebootLock.unavailable(failure)))
+                        : prune().thenApply(_ -> Optional.empty()));
+    }
+
+    // A note is written after its slot, so notes are read first: one without a slot is then certainly stale.
+    private CompletableFuture<Void> prune() {
+        return read(NOTES)
+                .thenCompose(notes -> notes instanceof Event event
+                                && event.node().nodes().size() > NOTES_MAX
+                        ? read(RebootLock.ALL)
+                                .thenCompose(locks -> deleteStale(event.node().nodes(), locks))
+                        : CompletableFuture.completedFuture(null));
+    }
+
+    private CompletableFuture<Void> deleteStale(List<Node> notes, Outcome locks) {
+        if (locks instanceof Failure) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Set<Key> needed = holders(locks).stream().map(Safeguard::note).collect(Collectors.toSet());
+        return CompletableFuture.allOf(notes.stream()
+                .filter(note -> !needed.contains(note.key()))
+                .limit(DELETIONS_MAX)
+                .map(note ->
+                        submit.apply(new Command.CompareAndDelete(note.key(), new Condition("", note.modifiedIndex()))))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /// The reason why the machine must not reboot now.
@@ -63,7 +96,8 @@ final class Safeguard {
     }
 
     private static Key note(String machine) {
-        return NOTES.child(V2Request.encodeField(machine));
+        // A leading underscore would hide the note from listings.
+        return NOTES.child(RebootLock.segment(machine).replaceFirst("^_", "%5F"));
     }
 
     private CompletableFuture<Outcome> read(Key key) {

@@ -9,10 +9,17 @@ import java.util.List;
 
 /// The value of the lock's key, such as `{"semaphore":0,"max":1,"holders":["0a1b…"]}`.
 final class SemaphoreJson {
+    /// The largest lock. Members parse locks on the thread that applies writes.
+    static final int CHARS_MAX = 256 << 10;
+
     private SemaphoreJson() {}
 
     /// @throws MalformedBytesException when it is no semaphore
     static Semaphore read(String value) {
+        if (value.length() > CHARS_MAX) {
+            throw new MalformedBytesException(
+                    "it has " + value.length() + " characters, and at most " + CHARS_MAX + " are read; delete the key");
+        }
         int[] numbers = {0, 0};
         List<String> holders = new ArrayList<>();
         Json.readObject("the reboot lock", value.getBytes(StandardCharsets.UTF_8), (json, name) -> {

@@ -7,6 +7,9 @@ import io.muster.keyspace.Key;
 
 /// The comparison of a condition with the file at a key.
 sealed interface Comparison {
+    /// The most characters of a value in a failure. Otherwise each small request could make a copy of a huge value.
+    int QUOTED_CHARS = 16 << 10;
+
     record Holds(Tree.File file) implements Comparison {}
 
     record Fails(Failure failure) implements Comparison {}
@@ -33,12 +36,13 @@ sealed interface Comparison {
         boolean valueFits =
                 condition.prevValue().isEmpty() || condition.prevValue().equals(file.value());
         boolean indexFits = condition.prevIndex() == 0 || condition.prevIndex() == file.modifiedIndex();
-        String values = "[" + condition.prevValue() + " != " + file.value() + "]";
         String indices = "[" + Long.toUnsignedString(condition.prevIndex()) + " != "
                 + Long.toUnsignedString(file.modifiedIndex()) + "]";
         if (valueFits) {
             return indexFits ? "" : indices;
         }
+        String values = "[" + Failure.excerpt(condition.prevValue(), QUOTED_CHARS) + " != "
+                + Failure.excerpt(file.value(), QUOTED_CHARS) + "]";
         return indexFits ? values : values + " " + indices;
     }
 }

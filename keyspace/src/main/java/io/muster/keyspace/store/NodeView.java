@@ -6,8 +6,10 @@ import io.muster.keyspace.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /// The conversion of stored nodes to the nodes of a response.
@@ -26,44 +28,93 @@ final class NodeView {
     static Node listed(Key key, Tree node, boolean recursive, Instant now) {
         return switch (node) {
             case Tree.File _ -> alone(key, node, now);
-            case Tree.Directory directory -> node(key, node, new Listed(key, visible(directory), recursive, now), now);
+            case Tree.Directory directory -> node(key, node, new Listed(key, directory, recursive, now), now);
         };
     }
 
-    private static List<Map.Entry<String, Tree>> visible(Tree.Directory directory) {
-        List<Map.Entry<String, Tree>> visible =
-                new ArrayList<>(directory.children().size());
-        for (var entry : directory.children().entrySet()) {
-            if (!entry.getKey().startsWith("_")) {
-                visible.add(entry);
-            }
-        }
-        return visible;
-    }
-
+    /// Iterating copies nothing, so a slow client of a large directory holds little memory.
     private static final class Listed extends Children {
-        private final Key directory;
-        private final List<Map.Entry<String, Tree>> visible;
+        private final Key key;
+        private final Tree.Directory directory;
         private final boolean recursive;
         private final Instant now;
 
-        Listed(Key directory, List<Map.Entry<String, Tree>> visible, boolean recursive, Instant now) {
+        // Only for access by position.
+        private volatile @Nullable List<Map.Entry<String, Tree>> indexed;
+
+        Listed(Key key, Tree.Directory directory, boolean recursive, Instant now) {
+            this.key = key;
             this.directory = directory;
-            this.visible = visible;
             this.recursive = recursive;
             this.now = now;
         }
 
         @Override
+        public Iterator<Node> iterator() {
+            Iterator<Map.Entry<String, Tree>> entries =
+                    directory.children().entrySet().iterator();
+            return new Iterator<>() {
+                private Map.@Nullable Entry<String, Tree> next = nextVisible(entries);
+
+                @Override
+                public boolean hasNext() {
+                    return next != null;
+                }
+
+                @Override
+                public Node next() {
+                    Map.Entry<String, Tree> entry = next;
+                    if (entry == null) {
+                        throw new NoSuchElementException();
+                    }
+                    next = nextVisible(entries);
+                    return child(entry);
+                }
+            };
+        }
+
+        @Override
+        public boolean isEmpty() {
+            return nextVisible(directory.children().entrySet().iterator()) == null;
+        }
+
+        @Override
         public Node get(int index) {
-            var entry = visible.get(index);
-            Key key = directory.child(entry.getKey());
-            return recursive ? listed(key, entry.getValue(), true, now) : alone(key, entry.getValue(), now);
+            return child(indexed().get(index));
         }
 
         @Override
         public int size() {
-            return visible.size();
+            return indexed().size();
+        }
+
+        private List<Map.Entry<String, Tree>> indexed() {
+            List<Map.Entry<String, Tree>> entries = indexed;
+            if (entries == null) {
+                entries = new ArrayList<>(directory.children().entrySet());
+                entries.removeIf(Listed::isHidden);
+                indexed = entries;
+            }
+            return entries;
+        }
+
+        private Node child(Map.Entry<String, Tree> entry) {
+            Key child = key.child(entry.getKey());
+            return recursive ? listed(child, entry.getValue(), true, now) : alone(child, entry.getValue(), now);
+        }
+
+        private static Map.@Nullable Entry<String, Tree> nextVisible(Iterator<Map.Entry<String, Tree>> entries) {
+            while (entries.hasNext()) {
+                Map.Entry<String, Tree> entry = entries.next();
+                if (!isHidden(entry)) {
+                    return entry;
+                }
+            }
+            return null;
+        }
+
+        private static boolean isHidden(Map.Entry<String, Tree> entry) {
+            return entry.getKey().startsWith("_");
         }
     }
 

@@ -14,6 +14,13 @@ import java.util.function.Supplier;
 /// The keyspace for people who look around in it, as it was at one moment. Every answer has a limit, and takes
 /// no longer because there are a million other keys. Hidden keys are only found by their own names.
 public final class Survey {
+    /// The longest path that is certain to be listed. Of longer ones that begin alike, some may be skipped.
+    public static final int PATH_CHARS_MAX = 4 << 10;
+
+    // Each row repeats its directory's path, so rows are limited by length as well as by number.
+    private static final int ROWS_CHARS_MAX = 32 << 10;
+    private static final int SEARCHED_CHARS_MAX = 128 << 20;
+
     private final Tree.Directory root;
     private final Instant now;
     private final Supplier<List<HistorySlot>> history;
@@ -57,18 +64,21 @@ public final class Survey {
             throw new IllegalArgumentException("not a directory: " + directory);
         }
         List<Row> rows = new ArrayList<>();
+        long chars = 0;
         var rest = after.isEmpty() ? found.children() : found.children().tailMap(after, false);
         for (Map.Entry<String, Tree> child : rest.entrySet()) {
             if (isHidden(child)) {
                 continue;
             }
-            if (rows.size() == limit) {
+            if (rows.size() == limit || chars > ROWS_CHARS_MAX) {
                 return new Listing(
                         rows,
                         found.children().size(),
-                        rows.getLast().node().key().name());
+                        cursor(rows.getLast().node().key().name()));
             }
-            rows.add(row(directory.child(child.getKey()), child.getValue()));
+            Key key = directory.child(child.getKey());
+            chars += key.path().length();
+            rows.add(row(key, child.getValue()));
         }
         return new Listing(rows, found.children().size(), "");
     }
@@ -82,16 +92,23 @@ public final class Survey {
         TreeSearch search = new TreeSearch(directory, text);
         List<Row> rows = new ArrayList<>();
         int looked = 0;
+        long chars = 0;
+        long searchedChars = 0;
         Key last = directory;
         Iterator<Map.Entry<Key, Tree>> keys = search.from(root, after);
         while (keys.hasNext()) {
-            if (rows.size() == limit || looked == patience) {
-                return new Findings(rows, looked, Optional.of(last));
+            if (rows.size() == limit
+                    || looked == patience
+                    || chars > ROWS_CHARS_MAX
+                    || searchedChars > SEARCHED_CHARS_MAX) {
+                return new Findings(rows, looked, Optional.of(Key.of(cursor(last.path()))));
             }
             Map.Entry<Key, Tree> each = keys.next();
             last = each.getKey();
             looked++;
+            searchedChars += last.path().length();
             if (!last.isHidden() && search.matches(last)) {
+                chars += last.path().length();
                 rows.add(row(last, each.getValue()));
             }
         }
@@ -109,6 +126,14 @@ public final class Survey {
             }
         }
         return changes;
+    }
+
+    // A cursor must fit in a URL. The last code point sorts after every continuation of a shortened one.
+    private static String cursor(String last) {
+        return last.length() <= PATH_CHARS_MAX
+                ? last
+                : last.substring(0, last.offsetByCodePoints(PATH_CHARS_MAX - 1, 1))
+                        + Character.toString(Character.MAX_CODE_POINT);
     }
 
     // The end of a directory is the end of what was in it.

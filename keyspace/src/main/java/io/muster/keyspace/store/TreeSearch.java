@@ -34,14 +34,19 @@ final class TreeSearch {
 
     /// The directories on the way, each with its keys that are still to come.
     private final class Walk implements Iterator<Map.Entry<Key, Tree>> {
-        private record Level(Key key, Iterator<Map.Entry<String, Tree>> rest) {}
+        /// @param length of the directory's path, which is a prefix of `path`
+        private record Level(int length, Iterator<Map.Entry<String, Tree>> rest) {}
 
         private final Deque<Level> way = new ArrayDeque<>();
+
+        // One path for all levels. A path for each would grow with the square of the depth.
+        private String path = "/";
 
         /// Goes down to a key, which need not exist any more; what comes before it is left out.
         void enter(Tree.Directory root, Key begin) {
             Tree node = root;
             Key key = Key.ROOT;
+            path = begin.path();
             List<String> segments = begin.segments();
             for (int i = 0; i <= segments.size(); i++) {
                 if (!(node instanceof Tree.Directory here)) {
@@ -50,7 +55,7 @@ final class TreeSearch {
                 boolean isLast = i == segments.size();
                 if (key.isAtOrBelow(directory)) {
                     var rest = isLast ? here.children() : here.children().tailMap(segments.get(i), false);
-                    way.push(new Level(key, rest.entrySet().iterator()));
+                    way.push(new Level(key.path().length(), rest.entrySet().iterator()));
                 }
                 if (isLast) {
                     return;
@@ -79,11 +84,11 @@ final class TreeSearch {
             }
             Level level = way.element();
             Map.Entry<String, Tree> child = level.rest().next();
-            Key key = level.key().child(child.getKey());
+            path = (level.length() == 1 ? "" : path.substring(0, level.length())) + "/" + child.getKey();
             if (child.getValue() instanceof Tree.Directory inner && !Survey.isHidden(child)) {
-                way.push(new Level(key, inner.children().entrySet().iterator()));
+                way.push(new Level(path.length(), inner.children().entrySet().iterator()));
             }
-            return Map.entry(key, child.getValue());
+            return Map.entry(new Key(path), child.getValue());
         }
     }
 }

@@ -38,16 +38,16 @@ public final class AccessAnswerJson {
         return line(json);
     }
 
-    /// All users, each with its existing roles.
-    public static byte[] users(Access access) {
+    /// All users, each with its existing roles. Written piece by piece, because each user repeats its roles.
+    public static void users(Access access, ByteSink to) {
         List<User> users = access.listedUsers();
-        JsonWriter json = new JsonWriter().open();
+        JsonWriter json = new JsonWriter(to).open();
         if (users.isEmpty()) {
             json.member("users").raw("null");
         } else {
             json.member("users", users, (out, user) -> write(out, user, held(access, user)));
         }
-        return line(json.close());
+        json.close().raw("\n").drainTo(to);
     }
 
     public static byte[] role(Role role) {
@@ -57,11 +57,13 @@ public final class AccessAnswerJson {
     }
 
     /// All roles.
-    public static byte[] roles(Access access) {
-        return line(new JsonWriter()
+    public static void roles(Access access, ByteSink to) {
+        new JsonWriter(to)
                 .open()
                 .member("roles", access.listedRoles(), AccessAnswerJson::write)
-                .close());
+                .close()
+                .raw("\n")
+                .drainTo(to);
     }
 
     private static List<Role> held(Access access, User user) {

@@ -3,6 +3,7 @@ package io.muster.keyspace.wire;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,28 @@ public final class Json {
     /// @param what the name of the data, for messages
     /// @throws MalformedBytesException when it is none
     public static void readObject(String what, byte[] bytes, Member member) {
-        try (JsonParser json = FACTORY.createParser(bytes)) {
+        readObject(FACTORY, what, bytes, member);
+    }
+
+    /// Reads a server's response, which may contain a deep tree and large values.
+    static void readResponse(String what, byte[] bytes, Member member) {
+        readObject(bytes.length < Responses.SMALL_BYTES ? FACTORY : Responses.FACTORY, what, bytes, member);
+    }
+
+    // Not loaded for a small response, which cannot reach the default limits.
+    private static final class Responses {
+        static final int SMALL_BYTES = 2048;
+        // Each of a key's 1,000 levels is an object in a list.
+        static final JsonFactory FACTORY = JsonFactory.builder()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(2_005)
+                        .maxStringLength(Integer.MAX_VALUE)
+                        .build())
+                .build();
+    }
+
+    private static void readObject(JsonFactory factory, String what, byte[] bytes, Member member) {
+        try (JsonParser json = factory.createParser(bytes)) {
             json.nextToken();
             members(what, json, member);
         } catch (IOException e) {
@@ -93,7 +115,7 @@ public final class Json {
         return json.getBigIntegerValue().longValue();
     }
 
-    private static void require(String what, JsonParser json, JsonToken token, String name) {
+    static void require(String what, JsonParser json, JsonToken token, String name) {
         if (json.currentToken() != token) {
             throw new MalformedBytesException(what + " is not the JSON expected: " + name + " was due at "
                     + json.currentLocation().offsetDescription());

@@ -5,6 +5,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoField;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
@@ -34,11 +35,11 @@ public final class JsonWriter {
     }
 
     /// @param sink the receiver of the text, piece by piece; [#drainTo] passes the last one
-    JsonWriter(ByteSink sink) {
+    public JsonWriter(ByteSink sink) {
         out = new ByteWriter(PIECE, sink);
     }
 
-    void drainTo(ByteSink sink) {
+    public void drainTo(ByteSink sink) {
         out.drainTo(sink);
     }
 
@@ -99,11 +100,11 @@ public final class JsonWriter {
     /// A list, whose items `write` writes one by one.
     public <T> JsonWriter list(List<T> items, BiConsumer<JsonWriter, T> write) {
         raw("[");
-        for (int i = 0; i < items.size(); i++) {
-            if (i > 0) {
+        for (Iterator<T> each = items.iterator(); each.hasNext(); ) {
+            write.accept(this, each.next());
+            if (each.hasNext()) {
                 out.octet(',');
             }
-            write.accept(this, items.get(i));
         }
         return raw("]");
     }

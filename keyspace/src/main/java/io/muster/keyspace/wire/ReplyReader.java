@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class ReplyReader {
 
     static Reply read(byte[] body) {
         var reader = new ReplyReader();
-        Json.readObject("answer", body, reader::member);
+        Json.readResponse("answer", body, reader::member);
         return reader.reply();
     }
 
@@ -71,8 +72,25 @@ final class ReplyReader {
         if (json.currentToken() == JsonToken.VALUE_NULL) {
             return null;
         }
+        // One stack frame per level, so that the deepest tree fits any thread's stack.
         var parts = new NodeParts();
-        Json.members("answer", json, parts::member);
+        Json.require("answer", json, JsonToken.START_OBJECT, "an object");
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            if (json.nextToken() == JsonToken.VALUE_NULL && name.equals("nodes")) {
+                continue;
+            }
+            if (!name.equals("nodes")) {
+                parts.member(json, name);
+                continue;
+            }
+            Json.require("answer", json, JsonToken.START_ARRAY, "a list");
+            parts.nodes = new ArrayList<>();
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                Node child = node(json);
+                parts.nodes.add(child == null ? NO_NODE : child);
+            }
+        }
         return parts.node();
     }
 
@@ -94,7 +112,6 @@ final class ReplyReader {
                 case "dir" -> dir = json.getBooleanValue();
                 case "expiration" -> expiration = moment(Json.string(json));
                 case "ttl" -> ttl = json.getLongValue();
-                case "nodes" -> nodes = Json.list("answer", json, NodeParts::child);
                 case "modifiedIndex" -> modifiedIndex = Json.unsigned(json);
                 case "createdIndex" -> createdIndex = Json.unsigned(json);
                 default -> json.skipChildren();
@@ -103,11 +120,6 @@ final class ReplyReader {
 
         Node node() {
             return new Node(key, value, dir, expiration, ttl, nodes, modifiedIndex, createdIndex);
-        }
-
-        private static Node child(JsonParser json) throws IOException {
-            Node child = ReplyReader.node(json);
-            return child == null ? NO_NODE : child;
         }
 
         private static Instant moment(String text) {

@@ -8,6 +8,7 @@ import io.muster.keyspace.Command;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
+import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.reboot.LockOutcome.Done;
@@ -25,7 +26,8 @@ class RebootLockTest {
     private static final Quorum ALONE = new Quorum(List.of(new Quorum.Member("1", "default", true, false)));
     private static final String KEY = "/coreos.com/updateengine/rebootlock/semaphore";
 
-    private final LocalKeyspace keyspace = new LocalKeyspace(InstantSource.fixed(Instant.EPOCH));
+    private final LocalKeyspace keyspace =
+            new LocalKeyspace(InstantSource.fixed(Instant.parse("2026-01-01T00:00:00Z")));
     private final RebootLock lock = new RebootLock(keyspace::submit, keyspace::get, "");
 
     @Test
@@ -40,6 +42,32 @@ class RebootLockTest {
                 lock.release("m2").join());
         assertEquals(new Semaphore(1, 1, List.of()), done(lock.release("m1")));
         assertEquals("{\"semaphore\":1,\"max\":1,\"holders\":null}", value(KEY));
+    }
+
+    @Test
+    void locksHaveASizeLimit() {
+        String id = "m".repeat(SemaphoreJson.CHARS_MAX / 2);
+        done(lock.resize(3));
+        done(lock.take(id, new Quorum(List.of())));
+        assertEquals(
+                new Refused(Reason.FULL, "the lock has too many holders"),
+                lock.take(id + 2, new Quorum(List.of())).join());
+        done(lock.release(id));
+
+        String large = SemaphoreJson.write(new Semaphore(1, 2, List.of(id)));
+        for (int i = 0; i < 10; i++) {
+            keyspace.submit(new Command.Set(
+                            RebootLock.GROUPS.child("g" + i).child("semaphore"), false, large, null, false))
+                    .join();
+        }
+        keyspace.submit(new Command.Set(lock.key(), false, large.replace(id, id + id), null, false))
+                .join();
+        assertEquals(
+                Reason.UNREADABLE,
+                assertInstanceOf(Refused.class, lock.status().join()).reason());
+        assertEquals(
+                7,
+                LockStatus.below(((Event) keyspace.look(RebootLock.ALL)).node()).size());
     }
 
     @Test
@@ -136,6 +164,56 @@ class RebootLockTest {
         assertEquals(List.of("m2"), done(blue.hold("m2", threeWithOneHere("2"))).holders());
     }
 
+    @Test
+    void holderThatAsksAgainKeepsItsSlotWhileAMemberIsDown() {
+        done(lock.hold("m1", threeWithOneHere("1")));
+        Quorum degraded = new Quorum(
+                List.of(new Quorum.Member("1", "infra1", true, true), new Quorum.Member("2", "infra2", false, false)));
+        assertUnsafe("infra2", lock.hold("m1", degraded));
+        assertEquals(List.of("m1"), done(lock.status()).holders());
+        assertEquals(List.of("m1"), done(lock.hold("m1", threeWithOneHere("1"))).holders());
+    }
+
+    @Test
+    void refusedRequestsStoreNothing() {
+        Quorum degraded = new Quorum(
+                List.of(new Quorum.Member("1", "infra1", true, true), new Quorum.Member("2", "infra2", false, false)));
+        assertUnsafe("infra2", lock.hold("m1", degraded));
+        assertInstanceOf(Refused.class, lock.release("m1").join());
+        assertEquals(0, keyspace.index());
+
+        done(lock.hold("m1", threeWithOneHere("1")));
+        long index = keyspace.index();
+        assertInstanceOf(Refused.class, lock.hold("m2", threeWithOneHere("2")).join());
+        assertEquals(index, keyspace.index());
+    }
+
+    @Test
+    void everyNameIsOneVisibleSegment() {
+        for (String name : List.of(".", "..", "../semaphore", "_hidden", "semaphore")) {
+            RebootLock named = new RebootLock(keyspace::submit, keyspace::get, name.replace("_", ""));
+            assertEquals(RebootLock.GROUPS, named.key().parent().parent(), name);
+            done(named.hold(name, threeWithOneHere("1")));
+            assertUnsafe(name, lock.hold("other", threeWithOneHere("2")));
+            done(named.release(name));
+        }
+        done(lock.hold("other", threeWithOneHere("2")));
+    }
+
+    @Test
+    void notesExpireAndOnlyHoldersKeepThemBeyondTheLimit() {
+        RebootLock blue = new RebootLock(keyspace::submit, keyspace::get, "blue");
+        done(blue.hold("holder", threeWithOneHere("1")));
+        for (int i = 0; i < 100; i++) {
+            done(lock.hold("m" + i, threeWithOneHere("1")));
+            done(lock.release("m" + i));
+        }
+        List<Node> notes = node(RebootLock.ALL + "/_members").nodes();
+        assertTrue(notes.size() <= 32, notes::toString);
+        assertTrue(notes.stream().allMatch(note -> note.expiration() != null), notes::toString);
+        assertUnsafe("holder", lock.hold("m2", threeWithOneHere("2")));
+    }
+
     private static void assertUnsafe(String reason, CompletableFuture<LockOutcome> outcome) {
         Refused refused = assertInstanceOf(Refused.class, outcome.join());
         assertEquals(Reason.UNSAFE, refused.reason());
@@ -154,9 +232,13 @@ class RebootLockTest {
     }
 
     private String value(String key) {
+        return String.valueOf(node(key).value());
+    }
+
+    private Node node(String key) {
         Outcome read = keyspace.get(new Read(Key.of(key), false, false, Read.Consistency.LOCAL))
                 .join();
-        return String.valueOf(assertInstanceOf(Event.class, read).node().value());
+        return assertInstanceOf(Event.class, read).node();
     }
 
     private static Semaphore done(CompletableFuture<LockOutcome> outcome) {

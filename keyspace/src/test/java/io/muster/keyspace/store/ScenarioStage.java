@@ -25,6 +25,7 @@ import io.muster.keyspace.wire.AccessAnswerJson;
 import io.muster.keyspace.wire.EventJson;
 import io.muster.keyspace.wire.MembersJson;
 import io.muster.keyspace.wire.SnapshotCodec;
+import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -113,8 +114,12 @@ final class ScenarioStage implements Story.Stage {
     private void access() {
         Access access = store.access();
         say(new String(AccessAnswerJson.enabled(access.enabled()), UTF_8));
-        say(new String(AccessAnswerJson.users(access), UTF_8));
-        say(new String(AccessAnswerJson.roles(access), UTF_8));
+        var users = new ByteArrayOutputStream();
+        AccessAnswerJson.users(access, users::write);
+        say(users.toString(UTF_8));
+        var roles = new ByteArrayOutputStream();
+        AccessAnswerJson.roles(access, roles::write);
+        say(roles.toString(UTF_8));
     }
 
     /// Whether a user, or a guest if `as` is not given, may do something to a key.

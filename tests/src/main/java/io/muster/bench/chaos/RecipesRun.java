@@ -91,9 +91,10 @@ final class RecipesRun {
         EtcdctlCalls etcdctl = calls(0);
         Eventually.await("the queue to be empty", ChaosCluster.RECOVERY_LIMIT, () -> {
             List<String> left = new ArrayList<>();
-            return etcdctl.run(left::add, List.of("ls", "--quorum", "/queues/" + QueueUser.QUEUE))
+            // A failed push leaves a directory for a while.
+            return etcdctl.run(left::add, List.of("ls", "-p", "--quorum", "/queues/" + QueueUser.QUEUE))
                             .succeeded()
-                    && left.isEmpty();
+                    && left.stream().allMatch(key -> key.endsWith("/"));
         });
         queue.judge();
     }

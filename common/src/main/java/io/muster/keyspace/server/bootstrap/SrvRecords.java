@@ -1,19 +1,14 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.dns.DnsQuery;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Properties;
 import javax.naming.NameNotFoundException;
-import javax.naming.NamingEnumeration;
 import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.directory.InitialDirContext;
 
-/// The SRV records of a DNS name, from the machine's name servers. The JVM's property
-/// `java.naming.provider.url` (`dns://host:port`) sets another one. Source: RFC 2782.
+/// The SRV records of a DNS name. Source: RFC 2782.
 public final class SrvRecords {
-    private static final String ATTRIBUTE = "SRV";
     private static final Comparator<Target> BY_PRIORITY = Comparator.comparingInt(Target::priority)
             .thenComparing(Target::host)
             .thenComparingInt(Target::port);
@@ -29,24 +24,12 @@ public final class SrvRecords {
     ///
     /// @param service for example `_etcd-server._tcp`
     /// @throws NamingException when there are none or no server responds; the message names the reason
-    @SuppressWarnings("BanJNDI") // this provider returns texts, never objects
     public static List<Target> lookUp(String service, String domain) throws NamingException {
         String name = service + "." + domain;
-        Properties environment = new Properties();
-        environment.setProperty("java.naming.factory.initial", "com.sun.jndi.dns.DnsContextFactory");
-        environment.setProperty("com.sun.jndi.dns.timeout.initial", "2000");
-        environment.setProperty("com.sun.jndi.dns.timeout.retries", "2");
-        InitialDirContext dns = new InitialDirContext(environment);
         try {
-            Attribute records =
-                    dns.getAttributes(name, new String[] {ATTRIBUTE}).get(ATTRIBUTE);
-            if (records == null) {
-                throw new NamingException("no such host");
-            }
             List<Target> targets = new ArrayList<>();
-            NamingEnumeration<?> each = records.getAll();
-            while (each.hasMore()) {
-                targets.add(parse(String.valueOf(each.next())));
+            for (String record : DnsQuery.records(name, "SRV")) {
+                targets.add(parse(record));
             }
             // the root as a target means that the service is not available
             targets.removeIf(target -> target.host().isEmpty());
@@ -59,8 +42,6 @@ public final class SrvRecords {
             throw because("lookup " + name + ": no such host", e);
         } catch (NamingException e) {
             throw because("lookup " + name + ": " + e.getMessage(), e);
-        } finally {
-            dns.close();
         }
     }
 

@@ -8,7 +8,7 @@ import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
 
 /// The check before the first handshake that a key belongs to its certificate. While the files are replaced
 /// one after the other, it briefly does not.
@@ -20,16 +20,24 @@ final class KeyPairCheck {
     /// @throws UnusableTls when the key does not belong to the certificate
     static void require(X509Certificate certificate, Path certificateFile, PrivateKey key, Path keyFile)
             throws UnusableTls {
-        String named = "the certificate of " + certificate.getSubjectX500Principal() + " in " + certificateFile;
         if (!belongs(certificate.getPublicKey(), key)) {
-            throw new UnusableTls("the key in " + keyFile + " does not belong to " + named);
+            throw new UnusableTls(
+                    "the key in " + keyFile + " does not belong to " + named(certificate, certificateFile));
         }
+    }
+
+    /// A warning when the certificate has expired or is not yet valid.
+    static Optional<String> validityWarning(X509Certificate certificate, Path file) {
         try {
             certificate.checkValidity();
+            return Optional.empty();
         } catch (GeneralSecurityException e) {
-            // Like etcd, the server continues: clients decide, and the file may be replaced at any time.
-            LoggerFactory.getLogger(KeyPairCheck.class).warn("{}: {}", named, Reason.of(e));
+            return Optional.of(named(certificate, file) + " has expired or is not yet valid: " + Reason.of(e));
         }
+    }
+
+    private static String named(X509Certificate certificate, Path file) {
+        return "the certificate of " + certificate.getSubjectX500Principal() + " in " + file;
     }
 
     private static boolean belongs(PublicKey publicKey, PrivateKey key) {

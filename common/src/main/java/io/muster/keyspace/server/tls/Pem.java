@@ -104,7 +104,7 @@ final class Pem {
         throw refusal;
     }
 
-    private static byte[] read(Path file) throws UnusableTls {
+    static byte[] read(Path file) throws UnusableTls {
         try {
             return Files.readAllBytes(file);
         } catch (NoSuchFileException e) {

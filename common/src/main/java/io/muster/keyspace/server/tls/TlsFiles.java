@@ -8,19 +8,23 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.PrivateKey;
-import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// The PEM files of one side of TLS, server or client, as in etcd's flags.
 ///
@@ -29,7 +33,10 @@ import org.jspecify.annotations.Nullable;
 /// @param authorities the authorities that may sign the other side's certificate; empty for those of the
 ///     machine
 public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path> authorities) {
-    private static final char[] NO_PASSWORD = {};
+    static {
+        // Servers have one certificate for all names, and the JDK would reject a client whose SNI has an underscore.
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+    }
 
     public TlsFiles {
         if ((certificate == null) != (key == null)) {
@@ -47,14 +54,61 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
     ///
     /// @throws UnusableTls naming the file, and the certificate if there is one
     public SSLContext context() throws UnusableTls {
-        return context(trust());
+        return context(_ -> {});
+    }
+
+    /// Creates a context that also applies this check to the other side's certificate.
+    SSLContext context(ChainCheck check) throws UnusableTls {
+        return context(new TrustManager[] {new CaTrustManager(trustedCas(), check)});
+    }
+
+    /// Reads the files as [#context()] does, and returns a warning for each expired or not yet valid certificate.
+    public List<String> check() throws UnusableTls {
+        List<String> warnings = new ArrayList<>();
+        for (Path file : authorities) {
+            for (X509Certificate ca : Pem.certificates(file)) {
+                KeyPairCheck.validityWarning(ca, file).ifPresent(warnings::add);
+            }
+        }
+        if (certificate != null && key != null) {
+            KeyPairCheck.validityWarning(identity(certificate, key).leaf(), certificate)
+                    .ifPresent(warnings::add);
+        }
+        return warnings;
+    }
+
+    /// Why a side with the same CAs and this check would reject the certificate; empty if it would not.
+    ///
+    /// @param host the host at which it is a server's certificate; null for a client's
+    Optional<String> rejection(@Nullable String host, ChainCheck check) throws UnusableTls {
+        if (certificate == null) {
+            return Optional.empty();
+        }
+        List<X509Certificate> chain = Pem.certificates(certificate);
+        try {
+            if (host == null) {
+                trustedCas().verifyClient(chain);
+            } else {
+                trustedCas().verifyServer(chain, host);
+            }
+            check.check(chain);
+            return Optional.empty();
+        } catch (CertificateException e) {
+            return Optional.of(certificate + ": " + e.getMessage());
+        }
     }
 
     /// Creates the context with other trust managers.
-    ///
-    /// @param trusted null for those of the runtime
-    SSLContext context(TrustManager @Nullable [] trusted) throws UnusableTls {
-        KeyManager[] shown = certificate == null || key == null ? null : identity(certificate, key);
+    SSLContext context(TrustManager[] trusted) throws UnusableTls {
+        KeyManager[] shown = null;
+        if (certificate != null && key != null) {
+            SingleKeyManager identity = identity(certificate, key);
+            // Like etcd, the server continues: clients decide, and the file may be replaced at any time.
+            KeyPairCheck.validityWarning(identity.leaf(), certificate)
+                    .ifPresent(
+                            warning -> LoggerFactory.getLogger(TlsFiles.class).warn(warning));
+            shown = new KeyManager[] {identity};
+        }
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(shown, trusted, null);
@@ -75,66 +129,43 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
 
     /// The state of the files. It changes whenever a file is replaced.
     String stamp() {
-        StringBuilder stamp = new StringBuilder();
-        Stream.concat(Stream.of(certificate, key).filter(Objects::nonNull), authorities.stream())
-                .forEach(file -> {
-                    try {
-                        BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-                        stamp.append(now.fileKey())
-                                .append(now.lastModifiedTime())
-                                .append(now.size());
-                    } catch (IOException e) {
-                        stamp.append(e);
-                    }
-                    stamp.append('\n');
-                });
-        return stamp.toString();
+        return Stream.concat(Stream.of(certificate, key).filter(Objects::nonNull), authorities.stream())
+                .map(TlsFiles::stamp)
+                .collect(Collectors.joining("\n"));
     }
 
-    private static KeyManager[] identity(Path certificateFile, Path keyFile) throws UnusableTls {
+    static String stamp(Path file) {
+        try {
+            BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
+            return now.fileKey() + " " + now.lastModifiedTime() + " " + now.size();
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    private static SingleKeyManager identity(Path certificateFile, Path keyFile) throws UnusableTls {
         List<X509Certificate> chain = Pem.certificates(certificateFile);
         PrivateKey privateKey = Pem.privateKey(keyFile);
         KeyPairCheck.require(chain.getFirst(), certificateFile, privateKey, keyFile);
-        try {
-            KeyStore store = emptyStore();
-            store.setKeyEntry("own", privateKey, NO_PASSWORD, chain.toArray(Certificate[]::new));
-            KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-            factory.init(store, NO_PASSWORD);
-            return factory.getKeyManagers();
-        } catch (GeneralSecurityException | IOException e) {
-            throw new UnusableTls(
-                    "the certificate of " + chain.getFirst().getSubjectX500Principal() + " in " + certificateFile
-                            + " cannot be used: " + Reason.of(e),
-                    e);
-        }
+        return new SingleKeyManager(chain, privateKey);
     }
 
-    // Null when the machine has no authorities; those of the runtime then apply.
-    private TrustManager @Nullable [] trust() throws UnusableTls {
-        Set<X509Certificate> believed =
+    private TrustedCas trustedCas() throws UnusableTls {
+        Set<X509Certificate> trusted =
                 authorities.isEmpty() ? SystemAuthorities.of(System.getenv()) : new LinkedHashSet<>();
         for (Path file : authorities) {
-            believed.addAll(Pem.certificates(file));
+            trusted.addAll(Pem.certificates(file));
         }
-        if (believed.isEmpty()) {
-            return null;
-        }
-        try {
-            KeyStore store = emptyStore();
-            for (X509Certificate authority : believed) {
-                store.setCertificateEntry("authority" + store.size(), authority);
-            }
-            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            factory.init(store);
-            return factory.getTrustManagers();
-        } catch (GeneralSecurityException | IOException e) {
-            throw new UnusableTls("the authorities in " + authorities + " cannot be used: " + Reason.of(e), e);
-        }
+        return new TrustedCas(trusted.isEmpty() ? runtimeCas() : trusted);
     }
 
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, NO_PASSWORD);
-        return store;
+    private static Set<X509Certificate> runtimeCas() throws UnusableTls {
+        try {
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init((KeyStore) null);
+            return Set.copyOf(List.of(((X509TrustManager) factory.getTrustManagers()[0]).getAcceptedIssuers()));
+        } catch (GeneralSecurityException e) {
+            throw new UnusableTls("the Java runtime's CAs cannot be read: " + Reason.of(e), e);
+        }
     }
 }

@@ -1,6 +1,9 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.keyspace.AccessOutcome;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Event;
@@ -13,16 +16,17 @@ import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
 import io.muster.keyspace.server.raft.MemberView;
-import io.muster.keyspace.server.web.RequestPath;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.AccessAnswerJson;
 import io.muster.keyspace.wire.AccessRequestJson;
 import io.muster.keyspace.wire.AccessRequestJson.UserRequest;
+import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.MalformedBytesException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BiConsumer;
 
 /// The API of users, roles and the switch of access control: `/v2/auth`. The form of a request is checked
 /// here. The log decides whether the change is allowed. Source: `auth_api.md` of etcd 2.3; the order of the
@@ -32,17 +36,15 @@ final class AuthApi {
     private static final String METHODS = "GET,PUT,DELETE";
 
     private final MemberView member;
-    private final Authenticator authenticator;
     private final Passwords passwords;
 
-    AuthApi(MemberView member, Authenticator authenticator, Passwords passwords) {
+    AuthApi(MemberView member, Passwords passwords) {
         this.member = member;
-        this.authenticator = authenticator;
         this.passwords = passwords;
     }
 
     void addTo(Routes routes) {
-        routes.serve(PREFIX + "/enable", METHODS, this::enable);
+        routes.servePublicReads(PREFIX + "/enable", METHODS, this::enable);
         serveNamed(routes, PREFIX + "/users", AccessAnswerJson::users, this::user);
         serveNamed(routes, PREFIX + "/roles", AccessAnswerJson::roles, this::role);
     }
@@ -52,37 +54,32 @@ final class AuthApi {
         void serve(Context context, String name);
     }
 
-    private void serveNamed(Routes routes, String path, Function<Access, byte[]> list, Named named) {
-        routes.serve(path, "GET", context -> list(context, list));
-        routes.serve(path + "/", "GET", context -> list(context, list));
-        routes.serveAll(path + "/<name>", context -> {
-            String below = RequestPath.of(context.path()).decoded().substring(path.length() + 1);
-            String name = below.endsWith("/") ? below.substring(0, below.length() - 1) : below;
-            if (name.indexOf('/') >= 0) {
-                Routes.message(context, 400, "Invalid path");
-            } else if (!List.of(METHODS.split(",", -1))
-                    .contains(context.method().name())) {
-                Routes.refuse(context, METHODS);
-            } else if (admitted(context)) {
-                named.serve(context, name);
-            }
-        });
-    }
-
-    private void list(Context context, Function<Access, byte[]> list) {
-        if (admitted(context)) {
-            json(context, 200, list.apply(member.access()));
+    private void serveNamed(Routes routes, String path, BiConsumer<Access, ByteSink> list, Named named) {
+        for (String collection : List.of(path, path + "/")) {
+            routes.serve(collection, "GET", Audience.ADMIN, context -> {
+                identify(context);
+                Routes.stream(
+                        context.contentType(Routes.JSON), out -> list.accept(member.access(), LargeResponse.sink(out)));
+            });
         }
+        for (String item : List.of(path + "/{name}", path + "/{name}/")) {
+            routes.serve(item, METHODS, Audience.ADMIN, Body.JSON, context -> {
+                identify(context);
+                named.serve(context, Exchange.of(context).segment("name"));
+            });
+        }
+        routes.addBlocking(
+                new Route(Route.ANY_METHOD, path + "/*", Audience.ANYONE, Body.IGNORED),
+                context -> Routes.message(context, 400, "Invalid path"));
     }
 
     private void enable(Context context) {
-        if (context.method().name().equals("GET")) {
-            identify(context);
-            json(context, 200, AccessAnswerJson.enabled(member.access().enabled()));
-        } else if (admitted(context)) {
-            change(
-                    context,
-                    context.method().name().equals("PUT") ? new AccessChange.Enable() : new AccessChange.Disable());
+        identify(context);
+        switch (context.method().name()) {
+            case "GET" ->
+                json(context, 200, AccessAnswerJson.enabled(member.access().enabled()));
+            case "PUT" -> change(context, new AccessChange.Enable());
+            default -> change(context, new AccessChange.Disable());
         }
     }
 
@@ -127,12 +124,14 @@ final class AuthApi {
         } else if (updates && asked.roles() != null && !asked.roles().isEmpty()) {
             Routes.message(context, 400, "User JSON contains both roles and grant/revoke");
         } else {
-            context.future(() -> hashed(asked.password())
-                    .thenCompose(hash -> member.change(
-                            updates
-                                    ? new AccessChange.UpdateUser(name, hash, asked.grant(), asked.revoke())
-                                    : new AccessChange.PutUser(name, hash, asked.roles())))
-                    .thenAccept(outcome -> answer(context, outcome)));
+            Routes.respondWhen(
+                    context,
+                    hashed(asked.password())
+                            .thenCompose(hash -> member.change(
+                                    updates
+                                            ? new AccessChange.UpdateUser(name, hash, asked.grant(), asked.revoke())
+                                            : new AccessChange.PutUser(name, hash, asked.roles()))),
+                    outcome -> answer(context, outcome));
         }
     }
 
@@ -175,7 +174,7 @@ final class AuthApi {
     }
 
     private void change(Context context, AccessChange change) {
-        context.future(() -> member.change(change).thenAccept(outcome -> answer(context, outcome)));
+        Routes.respondWhen(context, member.change(change), outcome -> answer(context, outcome));
     }
 
     private static void answer(Context context, CommandOutcome outcome) {
@@ -195,16 +194,6 @@ final class AuthApi {
                     case AccessVerdict.Refused refused -> refused.status();
                 };
         json(context, status, AccessAnswerJson.write(verdict));
-    }
-
-    /// Whether the caller may use this API. If not, it gets a refusal, without the cluster's id.
-    private boolean admitted(Context context) {
-        if (!authenticator.isRoot(context)) {
-            Authenticator.refuse(context);
-            return false;
-        }
-        identify(context);
-        return true;
     }
 
     private void identify(Context context) {

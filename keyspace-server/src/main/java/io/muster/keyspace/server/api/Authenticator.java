@@ -1,12 +1,14 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
-import io.javalin.http.Handler;
+import io.muster.admission.Audience;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
 import io.muster.keyspace.server.tls.ServerTls;
 import io.muster.keyspace.server.web.ClientConnector;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.Gatekeeper;
 import io.muster.keyspace.server.web.PlainText;
 import io.muster.keyspace.server.web.Routes;
 import java.net.InetAddress;
@@ -14,11 +16,13 @@ import java.net.InetSocketAddress;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -28,8 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// The access control of a port. It identifies the sender of a request without holding a thread. The
 /// permissions are checked later, against the state at that time. While access control is off, this costs one
 /// look at the state. Source: `auth_api.md` of etcd 2.3.
-public final class Authenticator implements AutoCloseable {
-    private static final String CALLER = Caller.class.getName();
+public final class Authenticator implements Gatekeeper, AutoCloseable {
     private static final List<HttpHeader> PROXIED =
             List.of(HttpHeader.VIA, HttpHeader.FORWARDED, HttpHeader.X_FORWARDED_FOR);
     private static final String SHOWN = Shown.class.getName();
@@ -62,23 +65,39 @@ public final class Authenticator implements AutoCloseable {
         passwords.close();
     }
 
-    /// Checks whether a request may administer the cluster. Only a password proves that here. Certificates do
-    /// not, because those of members are made for another purpose.
-    ///
-    /// @param service called with the result; must not block
-    public void askForRoot(Request request, Response response, Callback callback, Consumer<Boolean> service) {
-        if (request.getHeaders().contains(HttpHeader.AUTHORIZATION)) {
-            identify(request, response, callback, caller -> service.accept(isRoot(caller)));
-        } else {
-            service.accept(!access.get().enabled());
-        }
+    @Override
+    public Set<Audience> audiences() {
+        return Set.of(Audience.ANYONE, Audience.ANYONE_IDENTIFIED, Audience.KEY_USERS, Audience.ADMIN);
+    }
+
+    @Override
+    public void identify(Exchange exchange) {
+        identify(exchange.request(), exchange.response(), exchange.callback(), exchange);
+    }
+
+    @Override
+    public boolean isAdmin(Exchange exchange) {
+        Access now = access.get();
+        return !now.enabled()
+                || (exchange.caller() instanceof Caller.Known known
+                        && user(known, now)
+                                .filter(user -> user.roleNames().contains(Role.ROOT))
+                                .isPresent());
+    }
+
+    @Override
+    public void deny(Exchange exchange) {
+        exchange.response().setStatus(401);
+        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
+        Content.Sink.write(
+                exchange.response(), true, "{\"message\":\"Insufficient credentials\"}", exchange.callback());
     }
 
     /// Serves a request once its sender is known. That is at once if no password must be checked, otherwise
     /// later on the thread that serves the connection.
     ///
     /// @param service must not block
-    void identify(Request request, Response response, Callback callback, Consumer<Caller> service) {
+    void identify(Request request, Response response, Callback callback, Consumer<? super Caller> service) {
         CompletableFuture<Caller> caller = caller(request, request.getHeaders().get(HttpHeader.AUTHORIZATION));
         if (caller.isDone() && !caller.isCompletedExceptionally()) {
             service.accept(caller.join());
@@ -122,6 +141,11 @@ public final class Authenticator implements AutoCloseable {
         };
     }
 
+    /// Whether the caller may write a key at present.
+    boolean mayWrite(Context context, String path) {
+        return admits(Caller.of(Exchange.of(context)), path, true, false);
+    }
+
     /// The patterns of the keys that the caller may read at present.
     List<String> readable(Caller caller) {
         Access now = access.get();
@@ -146,41 +170,6 @@ public final class Authenticator implements AutoCloseable {
     /// Whether the caller is still a user with the same password.
     boolean isPresent(Caller.Known known) {
         return user(known, access.get()).isPresent();
-    }
-
-    /// Whether the caller may administer the cluster at present.
-    boolean isRoot(Context context) {
-        return isRoot(context.req().getAttribute(CALLER));
-    }
-
-    private boolean isRoot(@Nullable Object caller) {
-        Access now = access.get();
-        return !now.enabled()
-                || (caller instanceof Caller.Known known
-                        && user(known, now)
-                                .filter(user -> user.roleNames().contains(Role.ROOT))
-                                .isPresent());
-    }
-
-    /// Restricts a handler to root.
-    Handler forRoot(Handler handler) {
-        return context -> {
-            if (isRoot(context)) {
-                handler.handle(context);
-            } else {
-                refuse(context);
-            }
-        };
-    }
-
-    /// Makes the caller known to the APIs.
-    static void introduce(Caller caller, Request request) {
-        request.setAttribute(CALLER, caller);
-    }
-
-    /// Rejects a caller without permission.
-    static void refuse(Context context) {
-        Routes.message(context, 401, "Insufficient credentials");
     }
 
     private CompletableFuture<Caller> caller(Request request, @Nullable String header) {

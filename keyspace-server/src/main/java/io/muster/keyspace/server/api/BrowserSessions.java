@@ -5,6 +5,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.console.Doorkeeper;
 import io.muster.keyspace.server.console.Visitor;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.wire.Utf8;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -45,8 +46,8 @@ final class BrowserSessions implements Doorkeeper {
         if (session.isPresent()) {
             service.accept(new Person(authenticator, () -> user(session.get())));
         } else {
-            authenticator.identify(
-                    request, response, callback, caller -> service.accept(new Person(authenticator, () -> caller)));
+            Caller caller = Caller.of(Exchange.of(request));
+            service.accept(new Person(authenticator, () -> caller));
         }
     }
 

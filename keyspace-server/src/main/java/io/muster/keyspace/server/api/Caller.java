@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.api;
 
+import io.muster.keyspace.server.web.Exchange;
+
 /// The sender of a request, as access control sees it.
 sealed interface Caller {
     /// A sender without credentials.
@@ -16,4 +18,9 @@ sealed interface Caller {
 
     Caller GUEST = new Guest();
     Caller STRANGER = new Stranger();
+
+    /// The caller of a request. On a route that does not identify callers, it has no permissions.
+    static Caller of(Exchange exchange) {
+        return exchange.caller() instanceof Caller caller ? caller : STRANGER;
+    }
 }

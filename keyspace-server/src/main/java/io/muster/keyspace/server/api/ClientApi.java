@@ -3,9 +3,9 @@ package io.muster.keyspace.server.api;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.HttpResponseException;
-import io.javalin.http.NotFoundResponse;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.keyspace.server.console.Console;
+import io.muster.keyspace.server.console.ConsoleRoutes;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Cors;
 import io.muster.keyspace.server.web.HttpServerSetup;
@@ -56,7 +56,7 @@ public final class ClientApi implements AutoCloseable {
         QuorumProbe quorum = new QuorumProbe(member);
         this.status = new StatusApi(member, quorum, settings.dialect());
         this.probes = new ProbesApi(quorum);
-        this.monitoring = new MonitoringApi(member, authenticator, meters);
+        this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
@@ -101,6 +101,10 @@ public final class ClientApi implements AutoCloseable {
         passwords.close();
     }
 
+    Duration clientTimeout() {
+        return usage.patience();
+    }
+
     /// Adds what a port for monitoring alone offers.
     void addMonitoringTo(Routes routes) {
         status.addTo(routes);
@@ -111,30 +115,31 @@ public final class ClientApi implements AutoCloseable {
     private void configure(JavalinConfig config, List<HttpServerSetup.Listener> sockets, ClientSettings settings) {
         Dialect dialect = settings.dialect();
         HttpServerSetup.apply(config);
-        config.jetty.modifyServer(server ->
-                server.setHandler(new RequestDispatcher(keys, authenticator, usage, settings, this::console)));
+        Routes routes = new Routes("client", authenticator);
+        config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(routes, usage, settings)));
         HttpServerSetup.listen(config, sockets, usage);
-
-        Routes routes = new Routes(config.routes);
-        new MembersApi(member, authenticator, dialect, clock).addTo(routes);
-        new SnapshotApi(member, authenticator).addTo(routes);
-        new AuthApi(member, authenticator, passwords).addTo(routes);
+        // first, because it has most requests
+        new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
+        if (settings.pages()) {
+            new ConsoleRoutes(this::console).addTo(routes, settings.maxRequestBytes());
+        }
+        new MembersApi(member, dialect, clock).addTo(routes);
+        new SnapshotApi(member).addTo(routes);
+        new AuthApi(member, passwords).addTo(routes);
         if (dialect.hasFirstPaths()) {
             new V04PathsApi(member, dialect).addTo(routes);
         }
         status.addTo(routes);
         probes.addTo(routes);
-        new LogLevelApi(authenticator).addTo(routes);
+        LogLevelApi.addTo(routes);
         monitoring.addTo(routes);
         if (settings.profiles()) {
-            new ProfilesApi(authenticator).addTo(routes);
+            ProfilesApi.addTo(routes);
         }
         if (settings.fleetLock()) {
-            new FleetLockApi(member).addTo(routes);
+            new FleetLockApi(member, authenticator).addTo(routes);
         }
         new StatsApi(member, leadership, clock).addTo(routes);
-        config.routes.exception(
-                NotFoundResponse.class, (_, context) -> Routes.text(context, 404, "404 page not found\n"));
         config.routes.exception(
                 HttpResponseException.class,
                 (e, context) -> Routes.message(context, e.getStatus(), String.valueOf(e.getMessage())));
@@ -148,11 +153,7 @@ public final class ClientApi implements AutoCloseable {
     private synchronized Console console() {
         if (console == null) {
             console = new Console(
-                    member,
-                    new BrowserSessions(authenticator, member.id()),
-                    usage,
-                    new Cors(settings.corsOrigins()),
-                    settings.maxRequestBytes());
+                    member, new BrowserSessions(authenticator, member.id()), usage, new Cors(settings.corsOrigins()));
         }
         return console;
     }

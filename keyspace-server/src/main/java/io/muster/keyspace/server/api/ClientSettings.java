@@ -13,6 +13,7 @@ import java.util.List;
 /// @param profiles whether to serve profiles of the process
 /// @param fleetLock whether to serve the reboot lock to FleetLock's clients
 /// @param pages whether to serve pages to browsers
+/// @param v2 whether to serve anything but monitoring
 public record ClientSettings(
         Dialect dialect,
         int maxRequestBytes,
@@ -21,12 +22,22 @@ public record ClientSettings(
         ClientLimits limits,
         boolean profiles,
         boolean fleetLock,
-        boolean pages) {
+        boolean pages,
+        boolean v2) {
     /// The settings of a server without flags.
     public static final ClientSettings DEFAULT = new ClientSettings(
-            Dialect.V2_3, 16 << 20, List.of(), AllowedHosts.ANY, ClientLimits.DEFAULT, false, false, true);
+            Dialect.V2_3, 16 << 20, List.of(), AllowedHosts.ANY, ClientLimits.DEFAULT, false, false, true, true);
+
+    // Listing what stays open keeps every new route closed.
+    private static final List<String> MONITORING =
+            List.of("/health", "/version", "/metrics", "/livez", "/readyz", "/debug");
 
     public ClientSettings {
         corsOrigins = List.copyOf(corsOrigins);
+    }
+
+    /// Whether `--enable-v2=false` closes this clean, decoded path.
+    public boolean closes(String path) {
+        return !v2 && MONITORING.stream().noneMatch(open -> path.equals(open) || path.startsWith(open + "/"));
     }
 }

@@ -100,10 +100,19 @@ final class FanoutLane implements AutoCloseable {
             delivery.watch().finish();
             return;
         }
+        WatchResponse watch = delivery.watch();
+        if (!watch.needsRelay(event) && watch.hasRoomFor(line(event))) {
+            watch.send(encoded);
+        } else {
+            watch.relay(event, dialect);
+        }
+    }
+
+    private byte[] line(Event event) {
         if (!isEncoded(event)) {
             encoded = dialect.body(event);
             encodedEvent = event;
         }
-        delivery.watch().send(encoded);
+        return encoded;
     }
 }

@@ -1,50 +1,87 @@
 package io.muster.keyspace.server.api;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.Quorum;
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.Rejection;
 import io.muster.keyspace.server.web.Routes;
-import java.io.IOException;
+import io.muster.keyspace.store.Survey;
+import io.muster.keyspace.wire.JsonWriter;
 import java.net.InetAddress;
-import java.net.URI;
-import java.net.UnknownHostException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
+import org.eclipse.jetty.http.HttpHeader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/// The reboot lock for clients that speak FleetLock: `/v1/pre-reboot` takes a place, `/v1/steady-state` gives it back.
-/// Both may be repeated. Source: Zincati's page "FleetLock protocol".
+/// The reboot lock for clients that speak FleetLock: `/v1/pre-reboot` takes a slot, `/v1/steady-state` releases it.
+/// Both may be repeated, and need the same permission as locksmith: to write the lock's key. Source: Zincati's page
+/// "FleetLock protocol".
 final class FleetLockApi {
-    private static final Pattern GROUP = Pattern.compile("[a-zA-Z0-9.-]+");
-    /// The group of clients that name none; they share the lock of locksmith's machines without a group.
-    private static final String NO_GROUP = "default";
+    private static final Logger LOG = LoggerFactory.getLogger(FleetLockApi.class);
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int GROUPS_MAX = 100;
+    private static final int LOOKUP_SECONDS = 3;
+
+    private static final String HOW_TO_AUTHENTICATE = "put a user with write permission in Zincati's base_url"
+            + " (http://USER:PASSWORD@HOST:2379/), or admit all clients with: etcdctl role grant guest --path '"
+            + RebootLock.ALL + "/*' --write";
 
     private final MemberView member;
-
-    /// @param id of the machine
-    private record Client(String id, String group) {}
+    private final Authenticator authenticator;
+    private final MemberHosts hosts = new MemberHosts(InetAddress::getAllByName);
+    private final AtomicInteger groupsBeingCreated = new AtomicInteger();
+    private final AtomicBoolean warned = new AtomicBoolean();
 
     private interface Request {
-        CompletableFuture<LockOutcome> send(RebootLock lock, String id);
+        void serve(Context context, RebootLock lock, FleetLockClient client);
     }
 
-    FleetLockApi(MemberView member) {
+    FleetLockApi(MemberView member, Authenticator authenticator) {
         this.member = member;
+        this.authenticator = authenticator;
     }
 
     void addTo(Routes routes) {
-        routes.serve("/v1/pre-reboot", "POST", context -> serve(context, (lock, id) -> hold(context, lock, id)));
-        routes.serve("/v1/steady-state", "POST", context -> serve(context, RebootLock::release));
+        add(routes, "/v1/pre-reboot", this::preReboot);
+        add(routes, "/v1/steady-state", FleetLockApi::steadyState);
+    }
+
+    private void add(Routes routes, String path, Request request) {
+        routes.serve(
+                new Route("POST", path, Audience.KEY_USERS, Body.JSON),
+                context -> serve(context, request),
+                FleetLockApi::reject);
+    }
+
+    private static void reject(Rejection rejection, Exchange exchange) {
+        byte[] fault = new JsonWriter()
+                .open()
+                .member("kind", rejection == Rejection.NO_ROOM ? "keyspace_unavailable" : "invalid_request")
+                .member("value", exchange.explain(rejection))
+                .close()
+                .toByteArray();
+        exchange.response().setStatus(rejection.status());
+        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
+        exchange.response().write(true, ByteBuffer.wrap(fault), exchange.callback());
     }
 
     private void serve(Context context, Request request) {
@@ -52,81 +89,104 @@ final class FleetLockApi {
             refuse(context, 400, "no_fleet_lock_header", "the header fleet-lock-protocol: true is missing");
             return;
         }
-        Client client;
+        FleetLockClient client;
         try {
-            client = client(context.bodyAsBytes());
+            client = FleetLockClient.of(context.bodyAsBytes());
         } catch (IllegalArgumentException e) {
             refuse(context, 400, "invalid_request", String.valueOf(e.getMessage()));
             return;
         }
         Keyspace keyspace = member.keyspace();
-        RebootLock lock =
-                new RebootLock(keyspace::submit, keyspace::get, client.group().equals(NO_GROUP) ? "" : client.group());
-        context.future(() -> request.send(lock, client.id()).thenAccept(outcome -> {
-            switch (outcome) {
-                case LockOutcome.Done _ -> context.status(200);
-                // it may have been given back before
-                case LockOutcome.Refused refused
-                when refused.reason() == LockOutcome.Reason.NOT_HELD -> context.status(200);
-                case LockOutcome.Refused refused -> refuse(context, refused);
-            }
-        }));
-    }
-
-    private static Client client(byte[] body) {
-        JsonNode parameters;
-        try {
-            parameters = JSON.readTree(body).path("client_params");
-        } catch (IOException e) {
-            throw new IllegalArgumentException("the body is no JSON; it needs client_params with id and group", e);
+        RebootLock lock = new RebootLock(keyspace::submit, keyspace::get, client.group());
+        if (authenticator.mayWrite(context, lock.key().path())) {
+            request.serve(context, lock, client);
+            return;
         }
-        String id = parameters.path("id").asText();
-        String group = parameters.path("group").asText();
-        if (id.isEmpty()) {
-            throw new IllegalArgumentException("client_params has no id; give the machine's");
+        if (!warned.getAndSet(true)) {
+            LOG.warn("rejected a FleetLock client that may not write {}; {}", lock.key(), HOW_TO_AUTHENTICATE);
         }
-        if (!GROUP.matcher(group).matches()) {
-            throw new IllegalArgumentException(
-                    "client_params has the group '" + group + "'; use letters, digits, dots and dashes");
+        context.header("WWW-Authenticate", "Basic realm=\"etcd\"");
+        refuse(context, 401, "unauthorized", "no permission to write " + lock.key() + "; " + HOW_TO_AUTHENTICATE);
+    }
+
+    private static void steadyState(Context context, RebootLock lock, FleetLockClient client) {
+        Routes.respondWhen(context, lock.release(client.id()), outcome -> respond(context, outcome));
+    }
+
+    private void preReboot(Context context, RebootLock lock, FleetLockClient client) {
+        boolean isNew =
+                !client.group().isEmpty() && member.survey().find(lock.key()).isEmpty();
+        if (isNew && !reserveGroup()) {
+            refuse(
+                    context,
+                    409,
+                    "too_many_groups",
+                    "FleetLock creates at most " + GROUPS_MAX + " groups; delete unused ones in " + RebootLock.GROUPS
+                            + ", or create this one with: locksmithctl --group=" + client.group() + " set-max 1");
+            return;
         }
-        return new Client(id, group);
+        CompletableFuture<LockOutcome> outcome = hold(address(context), lock, client.id())
+                .whenComplete((_, _) -> {
+                    if (isNew) {
+                        groupsBeingCreated.decrementAndGet();
+                    }
+                });
+        Routes.respondWhen(context, outcome, result -> respond(context, result));
     }
 
-    /// Looks members up by name, so not on the thread of the request.
-    private CompletableFuture<LockOutcome> hold(Context context, RebootLock lock, String id) {
-        String client = context.req().getRemoteAddr();
-        return CompletableFuture.supplyAsync(() -> quorum(client), Thread::startVirtualThread)
-                .thenCompose(quorum -> lock.hold(id, quorum));
-    }
-
-    private Quorum quorum(String client) {
-        return new Quorum(
-                member.members().stream().map(each -> state(each, client)).toList());
-    }
-
-    private Quorum.Member state(MemberInfo each, String client) {
-        String name = each.name().isEmpty() ? each.hexId() : each.name();
-        boolean isThis = each.id() == member.id();
-        return new Quorum.Member(
-                each.hexId(), name, isThis || member.isConnected(each.id()), runsAt(client, each, isThis));
-    }
-
-    /// A machine is known by the address that it asks from.
-    private static boolean runsAt(String client, MemberInfo member, boolean isThis) {
-        try {
-            InetAddress address = InetAddress.getByName(client);
-            if (address.isLoopbackAddress()) {
-                return isThis;
-            }
-            for (String url : member.peerUrls()) {
-                if (List.of(InetAddress.getAllByName(URI.create(url).getHost())).contains(address)) {
-                    return true;
-                }
-            }
-        } catch (UnknownHostException _) {
-            // then it is not where the client is
+    // Requests in progress count too, or a burst would pass the limit.
+    private boolean reserveGroup() {
+        int pending = groupsBeingCreated.incrementAndGet();
+        int stored =
+                member.survey().find(RebootLock.GROUPS).map(Survey.Row::size).orElse(0);
+        if (stored + pending <= GROUPS_MAX) {
+            return true;
         }
+        groupsBeingCreated.decrementAndGet();
         return false;
+    }
+
+    /// A machine is matched to its members by the address that it connects from.
+    private CompletableFuture<LockOutcome> hold(InetAddress client, RebootLock lock, String id) {
+        List<MemberInfo> members = member.members();
+        if (client.isLoopbackAddress()) {
+            return lock.hold(id, quorum(members, Set.of(member.id())));
+        }
+        return hosts.at(client, members)
+                .thenApply(Optional::of)
+                .completeOnTimeout(Optional.empty(), LOOKUP_SECONDS, TimeUnit.SECONDS)
+                .thenCompose(here -> here.isPresent()
+                        ? lock.hold(id, quorum(members, here.get()))
+                        : CompletableFuture.completedFuture(new LockOutcome.Refused(
+                                LockOutcome.Reason.UNAVAILABLE,
+                                "DNS did not resolve the members' peer URLs in " + LOOKUP_SECONDS + " s; try again")));
+    }
+
+    private static InetAddress address(Context context) {
+        var connection =
+                ServletContextRequest.getServletContextRequest(context.req()).getConnectionMetaData();
+        return connection.getRemoteSocketAddress() instanceof InetSocketAddress client
+                ? client.getAddress()
+                : InetAddress.getLoopbackAddress();
+    }
+
+    private Quorum quorum(List<MemberInfo> members, Set<Long> here) {
+        return new Quorum(members.stream()
+                .map(each -> new Quorum.Member(
+                        each.hexId(),
+                        each.name().isEmpty() ? each.hexId() : each.name(),
+                        each.id() == member.id() || member.isConnected(each.id()),
+                        here.contains(each.id())))
+                .toList());
+    }
+
+    private static void respond(Context context, LockOutcome outcome) {
+        // A slot may have been released before.
+        if (outcome instanceof LockOutcome.Refused refused && refused.reason() != LockOutcome.Reason.NOT_HELD) {
+            refuse(context, refused);
+        } else {
+            context.status(200);
+        }
     }
 
     private static void refuse(Context context, LockOutcome.Refused refused) {

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// A malformed field does not prevent the others from being read, but the form remembers the fault. Names are
 /// case-sensitive.
 public final class Form {
+    // As in Go. Each field takes many times its size in memory.
+    private static final int FIELDS_MAX = 10_000;
+
     private static final String SEMICOLON = "invalid semicolon separator in query";
 
     private final Map<String, String> first = new HashMap<>();
@@ -81,6 +84,9 @@ public final class Form {
     private @Nullable String faultOf(String field) {
         if (!dialect.semicolonsSeparate() && field.indexOf(';') >= 0) {
             return SEMICOLON;
+        }
+        if (first.size() == FIELDS_MAX) {
+            return "the form has more than " + FIELDS_MAX + " fields";
         }
         int equals = field.indexOf('=');
         try {

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.api;
 
+import io.muster.admission.Nesting;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
@@ -22,7 +23,7 @@ final class KeyRequestReader {
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
     /// The most levels of a key. A recursive read of a directory descends level by level.
-    private static final int DEPTH_MAX = 1_000;
+    private static final int DEPTH_MAX = Nesting.KEY_LEVELS_MAX;
 
     // A recursive read of a directory contains the full name of every level.
     private static final long SPELLED_MAX = 16 << 20;

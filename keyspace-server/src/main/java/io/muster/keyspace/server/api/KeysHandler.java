@@ -12,11 +12,13 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
 import io.muster.keyspace.server.web.ClientConnector;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.FormBody;
 import io.muster.keyspace.server.web.PlainText;
 import io.muster.keyspace.server.web.PortUsage;
-import io.muster.keyspace.server.web.RequestBody;
+import io.muster.keyspace.server.web.Rejection;
 import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.keyspace.server.web.Routes;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,7 +32,6 @@ import org.eclipse.jetty.util.Callback;
 /// Which path means which key is the caller's affair, so that others can serve a part of the tree under paths of their
 /// own. Every method may be called from any thread. Source: `api.md` of etcd 2.3.
 public final class KeysHandler implements AutoCloseable {
-    private static final byte[] NOTHING = {};
     private static final Failure UNAUTHORIZED = new Failure(ErrorCode.UNAUTHORIZED, "Insufficient credentials", 0);
     private static final int SHORT_CHARS = 8 << 10;
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "DELETE");
@@ -38,24 +39,14 @@ public final class KeysHandler implements AutoCloseable {
     private final Keyspace keyspace;
     private final ResponseWriter answers;
     private final Dialect dialect;
-    private final int maxRequestBytes;
     private final PortUsage usage;
     private final KeyRequestMeters meters;
     private final EventFanout fanout;
 
     /// @param raft what the Raft headers tell, asked once per answer
     /// @param meters told how requests went, under etcd's names
-    public KeysHandler(
-            Keyspace keyspace,
-            long clusterId,
-            Supplier<RaftStatus> raft,
-            ClientSettings settings,
-            MeterRegistry meters) {
-        this(keyspace, clusterId, raft, settings, new PortUsage(settings.limits(), meters), meters);
-    }
-
     /// @param usage of the port that this serves
-    KeysHandler(
+    public KeysHandler(
             Keyspace keyspace,
             long clusterId,
             Supplier<RaftStatus> raft,
@@ -65,8 +56,7 @@ public final class KeysHandler implements AutoCloseable {
         this.usage = usage;
         this.keyspace = keyspace;
         this.dialect = settings.dialect();
-        this.answers = new ResponseWriter(clusterId, raft, dialect);
-        this.maxRequestBytes = settings.maxRequestBytes();
+        this.answers = new ResponseWriter(clusterId, raft, dialect, usage);
         this.meters = new KeyRequestMeters(meters);
         this.fanout = EventFanout.start(dialect);
     }
@@ -77,26 +67,32 @@ public final class KeysHandler implements AutoCloseable {
     }
 
     /// Answers a request for one key, now or when it can be answered.
-    ///
-    /// @param callback completed when the answer is written or the client is gone
-    public void serve(Key key, Request request, Response response, Callback callback) {
-        serve(key, _ -> true, request, response, callback);
+    public void serve(Key key, Exchange exchange) {
+        serve(key, _ -> true, exchange);
     }
 
     /// Answers a request for one key if the gate admits it, else with the refusal of access.
-    void serve(Key key, Gate gate, Request request, Response response, Callback callback) {
-        if (!METHODS.contains(request.getMethod())) {
-            response.getHeaders().put(HttpHeader.ALLOW, "HEAD,GET,PUT,POST,DELETE");
-            PlainText.send(405, "Method Not Allowed\n", response, callback);
-        } else if (RequestBody.isPresent(request)) {
-            RequestBody.read(
-                    request,
-                    response,
-                    maxRequestBytes,
-                    usage,
-                    new WaitingForBody(this, key, gate, request, response, callback));
+    void serve(Key key, Gate gate, Exchange exchange) {
+        Request request = exchange.request();
+        if (METHODS.contains(request.getMethod())) {
+            answer(key, gate, form(request, exchange.body()), request, exchange.response(), exchange.callback());
         } else {
-            answer(key, gate, form(request, NOTHING), request, response, callback);
+            Routes.refuseMethod(exchange, "HEAD,GET,PUT,POST,DELETE");
+        }
+    }
+
+    /// Responds to a request that was not admitted, in etcd's format where etcd has one.
+    void reject(Rejection rejection, Key key, Exchange exchange) {
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
+        String reason = exchange.explain(rejection);
+        switch (rejection) {
+            case TOO_LARGE -> PlainText.send(413, reason + "; see --max-request-bytes\n", response, callback);
+            case NO_ROOM -> usage.bodyBytes.refuse(response, callback);
+            case BROKEN, DEEP_JSON ->
+                answers.outcome(new Failure(ErrorCode.INVALID_FORM, reason, 0), response, callback);
+            // The key is too deep as well, and that error names its levels.
+            case DEEP_PATH -> answer(key, _ -> false, FormBody.NONE, exchange.request(), response, callback);
         }
     }
 
@@ -206,8 +202,7 @@ public final class KeysHandler implements AutoCloseable {
             usage.watches.refuse(response, callback);
             return;
         }
-        WatchResponse held =
-                new WatchResponse(request, response, callback, fanout.lane(), follow.stream(), usage.watches);
+        WatchResponse held = new WatchResponse(request, response, callback, fanout.lane(), follow.stream(), usage);
         switch (keyspace.watch(follow, held)) {
             case Watch.Refused refused -> {
                 usage.watches.leave();
@@ -221,33 +216,6 @@ public final class KeysHandler implements AutoCloseable {
             case Watch.Begun begun -> {
                 answers.watchHead(response, begun.startIndex());
                 held.begin(begun);
-            }
-        }
-    }
-
-    /// A request whose body is still arriving.
-    private record WaitingForBody(
-            KeysHandler handler, Key key, Gate gate, Request request, Response response, Callback callback)
-            implements RequestBody.Reader {
-        @Override
-        public void onBody(byte[] body) {
-            handler.answer(key, gate, form(request, body), request, response, callback);
-        }
-
-        @Override
-        public void onFault(RequestBody.Fault fault) {
-            switch (fault) {
-                case TOO_LARGE ->
-                    PlainText.send(
-                            413,
-                            "the request body is larger than " + handler.maxRequestBytes
-                                    + " bytes; see --max-request-bytes\n",
-                            response,
-                            callback);
-                case NO_ROOM -> handler.usage.bodyBytes.refuse(response, callback);
-                case BROKEN ->
-                    handler.answers.outcome(
-                            new Failure(ErrorCode.INVALID_FORM, "unexpected EOF", 0), response, callback);
             }
         }
     }

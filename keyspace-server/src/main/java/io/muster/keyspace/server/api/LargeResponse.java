@@ -1,7 +1,11 @@
 package io.muster.keyspace.server.api;
 
+import io.muster.admission.Reservation;
+import io.muster.keyspace.Action;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
+import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.wire.ByteSink;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -15,33 +19,53 @@ import org.jspecify.annotations.Nullable;
 final class LargeResponse {
     private static final int LEAST_CHARS = 32 << 10;
 
+    /// A response or backlog up to this size does not count against the budget for responses.
+    static final int UNCOUNTED_BYTES = 8 << 10;
+
+    /// The memory of a response while it is sent: the encoder's piece, its copy in transit, and a thread.
+    static final int SENDING_BYTES = 160 << 10;
+
     private LargeResponse() {}
 
     static boolean isLarge(Event event) {
-        return left(event.prevNode(), left(event.node(), LEAST_CHARS)) < 0;
+        return chars(event, LEAST_CHARS) > LEAST_CHARS;
     }
 
-    /// Sends the body and ends the exchange. A slow client holds a virtual thread, and only data that the
-    /// keyspace holds anyway.
-    static void send(Event event, Dialect dialect, Response response, Callback callback) {
+    /// The number of characters in an event's keys and values. Counting stops above `most`.
+    static long chars(Event event, long most) {
+        return most - left(event.prevNode(), left(event.node(), most));
+    }
+
+    /// Sends the body and ends the exchange. It waits for its turn in the budget for responses.
+    static void send(Event event, Dialect dialect, PortUsage usage, Response response, Callback callback) {
         Thread.startVirtualThread(() -> {
-            try {
+            try (Reservation memory = usage.responseBytes.reserve()) {
+                // A write has been committed, so its response is sent in any case.
+                if (!memory.growWithin(SENDING_BYTES, usage.patience()) && event.action() == Action.GET) {
+                    usage.responseBytes.refuse(response, callback);
+                    return;
+                }
                 OutputStream out = Content.Sink.asOutputStream(response);
-                dialect.writeBody(event, (bytes, offset, count) -> {
-                    try {
-                        out.write(bytes, offset, count);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e);
-                    }
-                });
+                dialect.writeBody(new ListingMemory(memory, usage.patience()).counted(event), sink(out));
                 // Closed only on success, because an incomplete response must not look complete.
                 out.close();
-            } catch (IOException | RuntimeException e) {
+            } catch (IOException | InterruptedException | RuntimeException e) {
                 callback.failed(e);
                 return;
             }
             callback.succeeded();
         });
+    }
+
+    /// A sink that blocks until the stream has taken each piece.
+    static ByteSink sink(OutputStream out) {
+        return (bytes, offset, count) -> {
+            try {
+                out.write(bytes, offset, count);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
     }
 
     // The rest of `most` after this node's characters; negative as soon as there are more.

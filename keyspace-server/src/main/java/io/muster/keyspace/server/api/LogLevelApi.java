@@ -3,6 +3,8 @@ package io.muster.keyspace.server.api;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
 import io.muster.keyspace.server.process.LogLevel;
 import io.muster.keyspace.server.web.Routes;
 import java.io.IOException;
@@ -10,14 +12,10 @@ import java.util.Optional;
 
 /// The API that changes the log level at run time: `/config/local/log`. Source: `admin_guide.md` of etcd 2.3.
 final class LogLevelApi {
-    private final Authenticator authenticator;
+    private LogLevelApi() {}
 
-    LogLevelApi(Authenticator authenticator) {
-        this.authenticator = authenticator;
-    }
-
-    void addTo(Routes routes) {
-        routes.serve("/config/local/log", "PUT", authenticator.forRoot(LogLevelApi::change));
+    static void addTo(Routes routes) {
+        routes.serve("/config/local/log", "PUT", Audience.ADMIN, Body.JSON, LogLevelApi::change);
     }
 
     private static void change(Context context) {

@@ -59,7 +59,7 @@ final class MemberChangeApi {
     }
 
     private void change(Context context, MemberChange change, long id, Runnable done) {
-        context.future(() -> member.change(change).thenAccept(outcome -> answer(context, change, id, outcome, done)));
+        Routes.respondWhen(context, member.change(change), outcome -> answer(context, change, id, outcome, done));
     }
 
     private void answer(Context context, MemberChange change, long id, CommandOutcome outcome, Runnable done) {

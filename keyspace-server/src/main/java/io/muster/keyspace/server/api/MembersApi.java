@@ -1,8 +1,10 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.MembersJson;
 import java.time.InstantSource;
@@ -17,28 +19,24 @@ final class MembersApi {
             Comparator.comparing(member -> String.join(",", member.peerUrls()));
 
     private final MemberView member;
-    private final Authenticator authenticator;
     private final MemberChangeApi changes;
 
-    MembersApi(MemberView member, Authenticator authenticator, Dialect dialect, InstantSource clock) {
+    MembersApi(MemberView member, Dialect dialect, InstantSource clock) {
         this.member = member;
-        this.authenticator = authenticator;
         this.changes = new MemberChangeApi(member, dialect, clock);
     }
 
     void addTo(Routes routes) {
         String methods = "GET,POST,DELETE,PUT";
-        routes.serve("/v2/members", methods, context -> collection(context, ""));
-        routes.serve("/v2/members/<below>", methods, context -> collection(context, context.pathParam("below")));
-        routes.serve("/v2/members/", methods, context -> collection(context, ""));
-        routes.serve("/v2/machines", "GET,HEAD", this::machines);
+        routes.servePublicReads("/v2/members", methods, context -> collection(context, ""));
+        routes.servePublicReads(
+                "/v2/members/*",
+                methods,
+                context -> collection(context, Exchange.of(context).rest()));
+        routes.serve("/v2/machines", "GET,HEAD", Audience.ANYONE, this::machines);
     }
 
     private void collection(Context context, String below) {
-        if (!context.method().name().equals("GET") && !authenticator.isRoot(context)) {
-            Authenticator.refuse(context);
-            return;
-        }
         context.header("X-Etcd-Cluster-Id", Long.toHexString(member.clusterId()));
         switch (context.method().name()) {
             case "GET" -> list(context, below);

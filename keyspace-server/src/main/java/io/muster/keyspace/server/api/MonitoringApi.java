@@ -2,9 +2,12 @@ package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -17,22 +20,22 @@ final class MonitoringApi {
     private final PrometheusMeterRegistry meters;
     private final RebootLockMeters locks;
 
-    MonitoringApi(MemberView member, Authenticator authenticator, PrometheusMeterRegistry meters) {
+    MonitoringApi(MemberView member, Authenticator authenticator, InstantSource clock, PrometheusMeterRegistry meters) {
         this.member = member;
         this.authenticator = authenticator;
         this.meters = meters;
-        this.locks = new RebootLockMeters(member, meters);
+        this.locks = new RebootLockMeters(member, clock, meters);
         new StoreMeters(member::counts).bindTo(meters);
         new ProcessMeters().bindTo(meters);
     }
 
     void addTo(Routes routes) {
         addMetricsTo(routes);
-        routes.serve("/debug/vars", "GET", this::variables);
+        routes.serve("/debug/vars", "GET", Audience.ANYONE_IDENTIFIED, this::variables);
     }
 
     void addMetricsTo(Routes routes) {
-        routes.serve("/metrics", "GET", this::metrics);
+        routes.serve("/metrics", "GET", Audience.ANYONE, this::metrics);
     }
 
     private void metrics(Context context) {
@@ -42,7 +45,7 @@ final class MonitoringApi {
 
     private void variables(Context context) {
         Map<String, Object> variables = new LinkedHashMap<>();
-        if (authenticator.isRoot(context)) {
+        if (authenticator.isAdmin(Exchange.of(context))) {
             // The command line may contain a discovery token, which monitoring does not need.
             variables.put("cmdline", DebugVars.commandLine());
         }

@@ -1,7 +1,11 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.Javalin;
+import io.muster.admission.Audience;
+import io.muster.keyspace.server.web.EntryHandler;
+import io.muster.keyspace.server.web.Gatekeeper;
 import io.muster.keyspace.server.web.HttpServerSetup;
+import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.Routes;
 import java.util.List;
 
@@ -17,10 +21,13 @@ public final class MonitoringPort implements AutoCloseable {
     ///
     /// @param sockets already bound; closed together with this port
     public static MonitoringPort start(List<HttpServerSetup.Listener> sockets, ClientApi member) {
+        Routes routes = new Routes("metrics", Gatekeeper.withoutUsers(Audience.ANYONE));
+        member.addMonitoringTo(routes);
+        PortUsage usage = PortUsage.ofSidePort(member.clientTimeout());
         Javalin javalin = Javalin.create(config -> {
             HttpServerSetup.apply(config);
-            sockets.forEach(socket -> HttpServerSetup.listen(config, socket));
-            member.addMonitoringTo(new Routes(config.routes));
+            config.jetty.modifyServer(server -> server.setHandler(new EntryHandler(routes, usage)));
+            HttpServerSetup.listen(config, sockets, usage);
         });
         javalin.start();
         return new MonitoringPort(javalin);

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.web.Routes;
 import java.util.List;
 import java.util.Locale;
@@ -16,8 +17,8 @@ final class ProbesApi {
 
     private final QuorumProbe quorum;
 
-    /// What is checked, under etcd's names. A member stops when its data are damaged, and reads its own copy as long as
-    /// it answers at all, so the first two pass.
+    /// What is checked, under etcd's names. A member stops when its data are damaged, so the first always passes.
+    /// The second is the check with which etcd detects a deadlock.
     private enum Check {
         DATA_CORRUPTION,
         SERIALIZABLE_READ,
@@ -45,9 +46,9 @@ final class ProbesApi {
     }
 
     private void serve(Routes routes, String path, List<Check> checks) {
-        routes.serve(path, "GET", context -> answer(context, wanted(context, checks)));
+        routes.serve(path, "GET", Audience.ANYONE, context -> answer(context, wanted(context, checks)));
         for (Check check : checks) {
-            routes.serve(path + "/" + check.word(), "GET", context -> answer(context, List.of(check)));
+            routes.serve(path + "/" + check.word(), "GET", Audience.ANYONE, context -> answer(context, List.of(check)));
         }
     }
 
@@ -80,7 +81,8 @@ final class ProbesApi {
 
     private CompletableFuture<String> fault(Check check) {
         return switch (check) {
-            case DATA_CORRUPTION, SERIALIZABLE_READ -> CompletableFuture.completedFuture("");
+            case DATA_CORRUPTION -> CompletableFuture.completedFuture("");
+            case SERIALIZABLE_READ -> CompletableFuture.completedFuture(quorum.hang());
             case LINEARIZABLE_READ ->
                 quorum.hasLeader()
                         ? quorum.agrees().thenApply(agreed -> agreed ? "" : "the members do not agree in time")

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.web.Routes;
 import java.lang.management.ManagementFactory;
@@ -17,13 +18,9 @@ import javax.management.ObjectName;
 final class ProfilesApi {
     private static final String PREFIX = "/debug/pprof";
 
-    private final Authenticator authenticator;
+    private ProfilesApi() {}
 
-    ProfilesApi(Authenticator authenticator) {
-        this.authenticator = authenticator;
-    }
-
-    void addTo(Routes routes) {
+    static void addTo(Routes routes) {
         serve(routes, "", ProfilesApi::index);
         serve(routes, "/", ProfilesApi::index);
         serve(routes, "/cmdline", context -> Routes.text(context, 200, String.join("\0", DebugVars.commandLine())));
@@ -34,8 +31,8 @@ final class ProfilesApi {
         serve(routes, "/trace", ProfilesApi::refuse);
     }
 
-    private void serve(Routes routes, String path, Handler handler) {
-        routes.serve(PREFIX + path, "GET", authenticator.forRoot(handler));
+    private static void serve(Routes routes, String path, Handler handler) {
+        routes.serve(PREFIX + path, "GET", Audience.ADMIN, handler);
     }
 
     private static void index(Context context) {

@@ -6,16 +6,26 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.server.raft.MemberView;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// Finds out whether the members agree on anything now.
+/// Checks that this member makes progress and that the cluster has a quorum.
 record QuorumProbe(MemberView member) {
     private static final long WAIT_MILLIS = 2_000;
+    private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
     /// A linearizable read that needs little more than a quorum. The key is not expected to exist; any
     /// outcome but a timeout counts as success.
     private static final Read READ = new Read(Key.of("/_muster/health"), false, false, Read.Consistency.LINEARIZABLE);
+
+    /// Why this member needs a restart; empty when it does not.
+    String hang() {
+        Duration stall = member.engineStall();
+        return stall.compareTo(STALL_MAX) < 0
+                ? ""
+                : "the Raft engine has made no progress for " + stall.toSeconds() + " s";
+    }
 
     boolean hasLeader() {
         return member.status().leaderId() != 0;

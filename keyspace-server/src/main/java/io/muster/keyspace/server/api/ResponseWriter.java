@@ -4,6 +4,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
+import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.wire.EventJson;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
@@ -17,13 +18,16 @@ import org.eclipse.jetty.util.Callback;
 /// The writer of responses. It sets all headers that etcd sends.
 final class ResponseWriter {
     private static final HttpField JSON = new PreEncodedHttpField(HttpHeader.CONTENT_TYPE, "application/json");
+    private static final int SHORT_CAUSE_CHARS = 1_000;
 
     private final HttpField clusterId;
     private final Supplier<RaftStatus> raft;
     private final Dialect dialect;
+    private final PortUsage usage;
 
     /// @param raft called once per response, from any thread
-    ResponseWriter(long clusterId, Supplier<RaftStatus> raft, Dialect dialect) {
+    ResponseWriter(long clusterId, Supplier<RaftStatus> raft, Dialect dialect, PortUsage usage) {
+        this.usage = usage;
         this.clusterId = new PreEncodedHttpField("X-Etcd-Cluster-Id", Long.toHexString(clusterId));
         this.raft = raft;
         this.dialect = dialect;
@@ -38,7 +42,7 @@ final class ResponseWriter {
     void outcome(Outcome outcome, Response response, Callback callback) {
         if (outcome instanceof Event event && LargeResponse.isLarge(event)) {
             head(event, response);
-            LargeResponse.send(event, dialect, response, callback);
+            LargeResponse.send(event, dialect, usage, response, callback);
         } else {
             write(outcome, dialect.body(outcome), response, callback);
         }
@@ -62,7 +66,26 @@ final class ResponseWriter {
                 keyHeaders(response, failure.index());
             }
         }
-        response.write(true, ByteBuffer.wrap(body), callback);
+        int size = body.length;
+        if (size <= LargeResponse.UNCOUNTED_BYTES) {
+            response.write(true, ByteBuffer.wrap(body), callback);
+        } else if (usage.responseBytes.enter(size)) {
+            response.write(true, ByteBuffer.wrap(body), Callback.from(callback, () -> usage.responseBytes.leave(size)));
+        } else {
+            writeWithoutRoom(outcome, response, callback);
+        }
+    }
+
+    // An event waits for room. A failure is understood without all of its cause.
+    private void writeWithoutRoom(Outcome outcome, Response response, Callback callback) {
+        switch (outcome) {
+            case Event event -> LargeResponse.send(event, dialect, usage, response, callback);
+            case Failure failure -> {
+                String cause = Failure.excerpt(failure.cause(), SHORT_CAUSE_CHARS);
+                byte[] body = dialect.body(new Failure(failure.code(), cause, failure.index()));
+                response.write(true, ByteBuffer.wrap(body), callback);
+            }
+        }
     }
 
     private void head(Event event, Response response) {

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
@@ -25,22 +26,16 @@ final class SnapshotApi {
     private static final Read BARRIER = new Read(Key.ROOT, false, false, Read.Consistency.LINEARIZABLE);
 
     private final MemberView member;
-    private final Authenticator authenticator;
 
-    SnapshotApi(MemberView member, Authenticator authenticator) {
+    SnapshotApi(MemberView member) {
         this.member = member;
-        this.authenticator = authenticator;
     }
 
     void addTo(Routes routes) {
-        routes.serve("/v2/snapshot", "GET", this::snapshot);
+        routes.serve("/v2/snapshot", "GET", Audience.ADMIN, this::snapshot);
     }
 
     private void snapshot(Context context) {
-        if (!authenticator.isRoot(context)) {
-            Authenticator.refuse(context);
-            return;
-        }
         // encoding takes time and the client may read slowly, so neither the engine's thread nor one of the
         // pool waits
         context.future(() -> member.keyspace()
@@ -61,14 +56,7 @@ final class SnapshotApi {
 
     private static void send(SnapshotContent state, Context context) {
         context.contentType("application/octet-stream");
-        OutputStream out = context.outputStream();
-        SnapshotFile.write(to -> write(state, to), (bytes, offset, count) -> {
-            try {
-                out.write(bytes, offset, count);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        SnapshotFile.write(to -> write(state, to), LargeResponse.sink(context.outputStream()));
     }
 
     private static void write(SnapshotContent state, ByteSink to) {

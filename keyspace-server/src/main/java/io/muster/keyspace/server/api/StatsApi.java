@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.engine.AppendStats;
@@ -30,9 +31,9 @@ final class StatsApi {
     }
 
     void addTo(Routes routes) {
-        routes.serve("/v2/stats/self", "GET", this::self);
-        routes.serve("/v2/stats/leader", "GET", this::leader);
-        routes.serve("/v2/stats/store", "GET", this::store);
+        routes.serve("/v2/stats/self", "GET", Audience.ANYONE, this::self);
+        routes.serve("/v2/stats/leader", "GET", Audience.ANYONE, this::leader);
+        routes.serve("/v2/stats/store", "GET", Audience.ANYONE, this::store);
     }
 
     private void self(Context context) {

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
 import java.util.LinkedHashMap;
@@ -19,8 +20,8 @@ final class StatusApi {
     }
 
     void addTo(Routes routes) {
-        routes.serve("/version", "GET", this::version);
-        routes.serve("/health", "GET", this::health);
+        routes.serve("/version", "GET", Audience.ANYONE, this::version);
+        routes.serve("/health", "GET", Audience.ANYONE, this::health);
     }
 
     private void version(Context context) {
@@ -45,8 +46,9 @@ final class StatusApi {
     // The space and the quotes are etcd's, and only the unhealthy response ends with a newline. etcd gives no
     // reasons.
     private void answerHealth(Context context, boolean agreed) {
-        String reason = member.disk().trouble();
-        boolean healthy = agreed && member.disk().refusal() == null;
+        String hang = quorum.hang();
+        String reason = hang.isEmpty() ? member.disk().trouble() : hang;
+        boolean healthy = agreed && hang.isEmpty() && member.disk().refusal() == null;
         if (!reason.isEmpty()) {
             Map<String, String> health = new LinkedHashMap<>();
             health.put("health", Boolean.toString(healthy));

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
+import io.muster.admission.Audience;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.raft.MemberView;
@@ -19,8 +20,8 @@ final class V04PathsApi {
     }
 
     void addTo(Routes routes) {
-        routes.serve("/v2/leader", "GET", this::leader);
-        routes.serve("/v2/peers", "GET", this::peers);
+        routes.serve("/v2/leader", "GET", Audience.ANYONE, this::leader);
+        routes.serve("/v2/peers", "GET", Audience.ANYONE, this::peers);
     }
 
     private void leader(Context context) {

@@ -3,8 +3,8 @@ package io.muster.keyspace.server.api;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.server.web.ClientDisconnect;
-import io.muster.keyspace.server.web.Limit;
 import io.muster.keyspace.server.web.LineWriter;
+import io.muster.keyspace.server.web.PortUsage;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -25,24 +25,37 @@ final class WatchResponse implements Watch.Listener {
     private final boolean stream;
     private final LineWriter writer;
 
+    private final PortUsage usage;
     private volatile boolean eventSent;
+    private volatile @Nullable EventRelay relay;
+
+    // What the backlog holds of the budget; changed under `this`.
+    private volatile long counted;
 
     // Guarded by `this`.
     private boolean started;
+    private boolean ended;
     private Watch.@Nullable Begun watch;
     private @Nullable ClientDisconnect departure;
 
-    /// @param watches what this has entered, and leaves when it ends
+    /// @param usage whose `watches` this has entered, and leaves when it ends
     WatchResponse(
-            Request request, Response response, Callback callback, FanoutLane lane, boolean stream, Limit watches) {
+            Request request, Response response, Callback callback, FanoutLane lane, boolean stream, PortUsage usage) {
+        this.usage = usage;
         this.request = request;
         this.lane = lane;
         this.stream = stream;
         this.writer = new LineWriter(request, response) {
             @Override
+            protected void onIdle() {
+                caughtUp();
+            }
+
+            @Override
             protected void onEnd(@Nullable Throwable cause) {
                 leave();
-                watches.leave();
+                usage.watches.leave();
+                end();
                 if (cause == null) {
                     callback.succeeded();
                 } else {
@@ -97,22 +110,106 @@ final class WatchResponse implements Watch.Listener {
         }
     }
 
+    /// Counts a line against the budget until the client has read it; false if there is no room.
+    boolean hasRoomFor(byte[] line) {
+        return line.length <= LargeResponse.UNCOUNTED_BYTES || count(line.length);
+    }
+
     /// Takes a line for the client; called by the fan-out only.
     void send(byte[] line) {
-        int waiting = writer.add(line);
-        if (waiting > UNSENT_BYTES_MAX) {
-            hangUp("the client reads too slowly");
-        } else if (stream) {
+        if (!admitsBacklog(writer.add(line))) {
+            return;
+        }
+        if (stream) {
             write();
         } else {
             finish();
         }
     }
 
-    /// Nothing more will be sent; called by the fan-out only.
-    void finish() {
-        writer.finish();
+    /// Whether an event is too large for a line, or follows a relayed one.
+    boolean needsRelay(Event event) {
+        EventRelay through = relay;
+        return (through != null && through.isBusy())
+                || LargeResponse.chars(event, EventRelay.LARGE_CHARS) > EventRelay.LARGE_CHARS;
+    }
+
+    /// Takes an event to send piece by piece, when the budget has room; called by the fan-out only.
+    void relay(Event event, Dialect dialect) {
+        EventRelay through = relay;
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            through = through == null ? new EventRelay(this, dialect, usage) : through;
+            relay = through;
+        }
+        if (admitsBacklog(through.add(event)) && !stream) {
+            finish();
+        }
+    }
+
+    /// Takes a part of a line from the relay.
+    void sendPiece(byte[] piece) {
+        writer.add(piece);
         write();
+    }
+
+    /// Nothing more will be sent.
+    void finish() {
+        EventRelay through = relay;
+        if (through == null || !through.finishAfterEvents()) {
+            writer.finish();
+            write();
+        }
+    }
+
+    private boolean admitsBacklog(long bytes) {
+        if (bytes <= LargeResponse.UNCOUNTED_BYTES || (bytes <= UNSENT_BYTES_MAX && count(bytes))) {
+            return true;
+        }
+        hangUp("the client reads too slowly");
+        return false;
+    }
+
+    // The largest backlog counts until the client has caught up.
+    private synchronized boolean count(long bytes) {
+        if (ended || bytes <= counted) {
+            return true;
+        }
+        boolean room = usage.responseBytes.enter(bytes - counted);
+        if (room) {
+            counted = bytes;
+        }
+        return room;
+    }
+
+    private synchronized void releaseBacklog() {
+        usage.responseBytes.leave(counted);
+        counted = 0;
+    }
+
+    private void caughtUp() {
+        EventRelay through = relay;
+        if (counted > 0 && (through == null || !through.hasBacklog())) {
+            releaseBacklog();
+        }
+        if (through != null) {
+            through.pieceSent();
+        }
+    }
+
+    private void end() {
+        synchronized (this) {
+            ended = true;
+        }
+        if (counted > 0) {
+            releaseBacklog();
+        }
+        EventRelay through = relay;
+        if (through != null) {
+            through.close();
+        }
     }
 
     /// Forgets the client at once. Nothing is lost that it could not find in the history.

@@ -25,8 +25,9 @@ public sealed interface ClusterSource {
 
     /// SRV records name the founders.
     ///
+    /// @param service the suffix of the service names; empty for none
     /// @param self this member alone, as it would found a cluster
-    record DnsRecords(String domain, String token, InitialCluster self) implements ClusterSource {}
+    record DnsRecords(String domain, String service, String token, InitialCluster self) implements ClusterSource {}
 
     /// As in etcd 0.4, its discovery service names the cluster, otherwise the given peers do. Without either,
     /// the member founds a cluster alone.

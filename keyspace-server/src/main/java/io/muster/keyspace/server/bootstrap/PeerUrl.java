@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/// The form of a peer address: `http://host:port`, or `https`.
+/// The form of a peer address: `http://host:port`, or `https`, `unix` or `unixs`.
 public final class PeerUrl {
     private PeerUrl() {}
 
@@ -19,7 +19,7 @@ public final class PeerUrl {
         } catch (URISyntaxException e) {
             throw new IllegalArgumentException("the peer URL '" + url + "' is malformed: " + e.getReason(), e);
         }
-        boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+        boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme()) || Authority.isUnix(uri);
         if (!http || Authority.of(uri).filter(place -> place.port() > 0).isEmpty()) {
             throw new IllegalArgumentException("the peer URL '" + url + "' is not of the form http://host:port");
         }
@@ -34,6 +34,10 @@ public final class PeerUrl {
     /// The URL with its host name replaced by the address, if it has one. So two forms of the same URL can be
     /// compared.
     public static String resolved(String url) {
+        URI uri = URI.create(check(url));
+        if (Authority.isUnix(uri)) {
+            return "unix:" + uri.getAuthority();
+        }
         InetSocketAddress place = place(url);
         String host = place.isUnresolved()
                 ? place.getHostString()

@@ -25,18 +25,20 @@ public final class SrvCluster {
 
     /// Looks up the founders.
     ///
+    /// @param service the suffix of the service names; empty for none
     /// @param token as for [InitialCluster#parse]
     /// @param name this member's name
     /// @param peerUrls the addresses that other members use for this one
     /// @param notice gets each found record as one line, in etcd's words
     /// @throws IllegalArgumentException with a sentence for the user when there is no such cluster
     public static InitialCluster lookUp(
-            String domain, String token, String name, List<String> peerUrls, Consumer<String> notice) {
+            String domain, String service, String token, String name, List<String> peerUrls, Consumer<String> notice) {
         Set<String> own = peerUrls.stream().map(PeerUrl::resolved).collect(Collectors.toSet());
         SrvCluster cluster = new SrvCluster(name, own, notice);
         List<String> faults = new ArrayList<>();
-        cluster.add("etcd-server-ssl", "https://", domain, faults);
-        cluster.add("etcd-server", "http://", domain, faults);
+        String suffix = service.isEmpty() ? "" : "-" + service;
+        cluster.add("etcd-server-ssl" + suffix, "https://", domain, faults);
+        cluster.add("etcd-server" + suffix, "http://", domain, faults);
         if (faults.size() == 2) {
             faults.forEach(notice);
             notice.accept("SRV discovery failed: too many errors querying DNS SRV records");

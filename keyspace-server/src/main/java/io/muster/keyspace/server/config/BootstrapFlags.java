@@ -43,6 +43,7 @@ final class BootstrapFlags {
         boolean byToken = Stream.of(TokenFlags.TOKEN, TokenFlags.ENDPOINTS).anyMatch(values::isGiven);
         long ways = Stream.of("initial-cluster", "discovery", TokenFlags.ENDPOINTS, "discovery-srv")
                 .filter(values::isGiven)
+                .filter(flag -> !isFileDefault(flag))
                 .count();
         if (ways > 1) {
             faults.accept(ConfigReader.verifying("multiple discovery or bootstrap flags are set. Choose one of"
@@ -67,9 +68,17 @@ final class BootstrapFlags {
         }
         if (values.isGiven("discovery-srv")) {
             return alone().map(self -> new ClusterSource.DnsRecords(
-                    values.text("discovery-srv"), values.text("initial-cluster-token"), self));
+                    values.text("discovery-srv"),
+                    values.text("discovery-srv-name"),
+                    values.text("initial-cluster-token"),
+                    self));
         }
         return values.isGiven("discovery") ? discovered() : listed();
+    }
+
+    // In a configuration file, etcd lets discovery override its default initial cluster.
+    private boolean isFileDefault(String flag) {
+        return values.isGiven("config-file") && values.text(flag).equals("default=http://localhost:2380");
     }
 
     private Optional<ClusterSource> discovered() {

@@ -24,7 +24,23 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
                 limits(),
                 values.isOn("enable-pprof"),
                 values.isOn("fleet-lock"),
-                !values.isOn("no-ui"));
+                !values.isOn("no-ui"),
+                servesV2());
+    }
+
+    private boolean servesV2() {
+        String stage = values.text("v2-deprecation");
+        boolean deprecated = !stage.equals("not-yet");
+        if (deprecated && values.isGiven("enable-v2") && values.isOn("enable-v2")) {
+            faults.accept("--enable-v2 and --v2-deprecation=" + stage + " are mutually exclusive; remove one of them");
+        }
+        if (!deprecated && values.isOn("enable-v2")) {
+            return true;
+        }
+        values.warn((deprecated ? "--v2-deprecation=" + stage : "--enable-v2=false")
+                + " closes the v2 API, and Muster has no v3 API: clients get only health, version and metrics."
+                + " Earlier Muster releases ignored this setting; remove it to serve the v2 API");
+        return false;
     }
 
     private int requestBytes() {
@@ -54,7 +70,7 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
     // server that only this machine reaches, an unknown name in a browser's request belongs to a web page.
     private AllowedHosts hosts() {
         String listed = values.text("host-whitelist");
-        boolean isGiven = values.isGiven("host-whitelist");
+        boolean isGiven = values.isPresent("host-whitelist");
         boolean isOpen =
                 isGiven ? listed.isEmpty() : !addresses.listenClients().stream().allMatch(ServerUrl::isLoopback);
         return isOpen
@@ -72,7 +88,9 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
 
     private List<String> corsOrigins() {
         String text = values.text("cors");
-        List<String> origins = text.isEmpty() ? List.of() : List.of(text.split(",", -1));
+        List<String> origins = text.isEmpty()
+                ? List.of()
+                : Stream.of(text.split(",", -1)).map(String::strip).toList();
         for (String origin : origins) {
             if (!origin.equals("*") && !ORIGIN.matcher(origin).matches()) {
                 faults.accept(

@@ -5,19 +5,11 @@ import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.log.Retention;
-import io.muster.keyspace.server.process.PackageLevels;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.keyspace.server.raft.RaftSettings;
-import io.muster.keyspace.server.tls.TlsSettings;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +30,9 @@ final class ConfigReader {
     ServerConfig read() throws StartFailure {
         String name = name();
         ServerAddresses addresses = ServerAddresses.of(values, faults::add);
+        // etcd does not require it in a configuration file.
         if (values.isGiven("listen-client-urls")
+                && !values.isGiven("config-file")
                 && !values.isGiven("advertise-client-urls")
                 && !values.isGiven("addr")
                 && mode() == ServerMode.MEMBER) {
@@ -46,24 +40,19 @@ final class ConfigReader {
             faults.add("When listening on specific address(es), this etcd process must advertise accessible url(s) to"
                     + " each connected client.");
         }
-        Optional<Path> dataDir = path("data-dir", name + ".etcd");
-        Optional<Path> walDir = values.text("wal-dir").isEmpty() ? Optional.empty() : path("wal-dir", "");
-        boolean founding = dataDir.filter(ConfigReader::holdsMember).isEmpty()
-                && walDir.filter(log -> holdsFiles(log, 1)).isEmpty();
+        Optional<DataLocation> location = DataLocation.of(values, name, faults::add);
+        boolean founding = location.map(DataLocation::isEmpty).orElse(true);
         Optional<ClusterSource> source = new BootstrapFlags(
                         values, name, ServerUrl.texts(addresses.advertisePeers()), founding, faults::add)
                 .read();
         RaftSettings raft = new RaftFlags(values, faults::add).read();
         Retention retention = new Retention(values.count("max-snapshots"), values.count("max-wals"));
         ClientSettings clients = new ClientFlags(values, addresses, faults::add).read();
-        PackageLevels.Reading logLevels = PackageLevels.read(values.text("log-package-levels"));
-        logLevels.warnings().forEach(values::warn);
         if (mode() != ServerMode.PROXY) {
             refuseSharedPorts(addresses);
         }
-        TlsFlags tls = new TlsFlags(values, faults);
-        TlsSettings clientTls = tls.clients(addresses.listenOutside());
-        TlsSettings peerTls = tls.peers(mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
+        TlsConfig tls = new TlsFlags(values, faults)
+                .read(addresses.listenOutside(), mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
         long minFreeBytes = values.bytes("min-free-bytes");
         ProxySettings proxy = proxy();
 
@@ -74,37 +63,15 @@ final class ConfigReader {
                 source.orElseThrow(),
                 values.text("initial-cluster-state").equals("existing"),
                 values.isOn("force-new-cluster"),
-                new DataSettings(dataDir.orElseThrow(), walDir.orElse(null), retention, minFreeBytes),
+                values.isGiven("enable-v2") && values.isOn("enable-v2"),
+                new DataSettings(
+                        location.orElseThrow().dataDir(), location.orElseThrow().walDir(), retention, minFreeBytes),
                 raft,
                 clients,
-                clientTls,
-                peerTls,
+                tls,
                 mode(),
                 proxy,
-                new LogSettings(
-                        isTalkative(),
-                        values.text("logger").equals("zap"),
-                        logLevels.levels(),
-                        values.notices(),
-                        values.warnings()));
-    }
-
-    // Files of this server, which are in `muster` beside those of another etcd, or of an original, of which the
-    // first 2.0 had no folder `member`. No class with a logger may be used here, because the first logger fixes the
-    // level that `--debug` asks for.
-    private static boolean holdsMember(Path dataDir) {
-        return Stream.of("identity", "member", "muster", "wal").anyMatch(name -> holdsFiles(dataDir.resolve(name), 2));
-    }
-
-    // Also when they cannot be read.
-    private static boolean holdsFiles(Path place, int depth) {
-        try (Stream<Path> files = Files.walk(place, depth)) {
-            return files.anyMatch(Files::isRegularFile);
-        } catch (NoSuchFileException e) {
-            return false;
-        } catch (IOException | UncheckedIOException e) {
-            return true;
-        }
+                new LogFlags(values).read());
     }
 
     private void refuseSharedPorts(ServerAddresses addresses) {
@@ -167,21 +134,6 @@ final class ConfigReader {
         } catch (UnknownHostException e) {
             faults.add("this host has no name to use for the member; set --name");
             return values.text("name");
-        }
-    }
-
-    private boolean isTalkative() {
-        boolean first = values.dialect() == Dialect.V0_4;
-        return values.isOn("debug") || (first && Stream.of("v", "vv", "vvv").anyMatch(values::isOn));
-    }
-
-    private Optional<Path> path(String name, String preset) {
-        String text = values.text(name).isEmpty() ? preset : values.text(name);
-        try {
-            return Optional.of(Path.of(text));
-        } catch (InvalidPathException e) {
-            faults.add("--" + name + "=" + text + " is not a path: " + e.getReason());
-            return Optional.empty();
         }
     }
 }

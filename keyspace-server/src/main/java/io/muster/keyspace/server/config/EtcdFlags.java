@@ -5,10 +5,11 @@ import io.muster.keyspace.server.config.Flag.Kind;
 import io.muster.keyspace.server.config.Flag.Use;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
-/// All flags of the server, in the order of `--help`. They are those of etcd 2.3.8, including the ones kept
-/// from 0.4, those that 3.4 needs to serve this API, and those of 3.6 for discovery.
+/// All flags of the server, in the order of `--help`. They are those of etcd 2.3 to 3.6, including the ones kept
+/// from 0.4, and Muster's own. Variables and the keys of a configuration file derive from this table.
 public final class EtcdFlags {
     private static final Kind TEXT = new Kind.Text();
     private static final Kind SWITCH = new Kind.Switch();
@@ -20,9 +21,34 @@ public final class EtcdFlags {
     private static final String PEERS_REMEDY = "name the founders with --initial-cluster, or use --compat=0.4";
 
     static final List<Flag> ALL = Stream.of(
-                    member(), clustering(), discovery(), proxy(), security(), logging(), others(), bygone())
+                    member(),
+                    clustering(),
+                    discovery(),
+                    proxy(),
+                    security(),
+                    TlsFlags.LATER,
+                    logging(),
+                    others(),
+                    bygone(),
+                    Etcd3Flags.all())
             .flatMap(List::stream)
             .toList();
+
+    /// The flags that no etcd has. They also apply together with a configuration file.
+    static final Set<String> MUSTER_ONLY = Set.of(
+            "check-config",
+            "client-timeout",
+            "client-cert-allowed-cn",
+            "compat",
+            "fleet-lock",
+            "max-body-bytes",
+            "max-connections",
+            "max-header-bytes",
+            "max-pending-writes",
+            "max-watches",
+            "min-free-bytes",
+            "no-ui",
+            "watch-history");
 
     private static final FlagTable TABLE = FlagTable.of(ALL, Map.of(), Map.of());
 
@@ -46,6 +72,7 @@ public final class EtcdFlags {
                 obeyed("election-timeout", COUNT, "1000", "election timeout in milliseconds"),
                 obeyed("listen-peer-urls", URLS, "http://localhost:2380,http://localhost:7001", "peer listen URLs"),
                 obeyed("listen-client-urls", URLS, "http://localhost:2379,http://localhost:4001", "client listen URLs"),
+                obeyed("listen-client-http-urls", URLS, "", "listen URLs that replace --listen-client-urls for HTTP"),
                 obeyed("listen-metrics-urls", URLS, "", "additional URLs for metrics and health checks (etcd 3.4)"),
                 obeyed("max-snapshots", COUNT, "5", "snapshot files to retain, at least 2; 0 retains all"),
                 obeyed("max-wals", COUNT, "5", "WAL files to retain, or more if still needed; 0 retains all"),
@@ -89,6 +116,7 @@ public final class EtcdFlags {
                         "behavior when the cluster is already full: exit or proxy"),
                 obeyed("discovery-proxy", TEXT, "", "HTTP proxy for requests to the discovery service"),
                 obeyed("discovery-srv", TEXT, "", "DNS domain whose SRV records list the initial members"),
+                obeyed("discovery-srv-name", TEXT, "", "suffix of the SRV service names, as in _etcd-server-NAME"),
                 obeyed("strict-reconfig-check", SWITCH, "false", "reject reconfigurations that would lose quorum"),
                 obeyed("force-new-cluster", SWITCH, "false", "start a new single-member cluster from existing data"));
     }
@@ -139,6 +167,16 @@ public final class EtcdFlags {
     private static List<Flag> logging() {
         return List.of(
                 obeyed("debug", SWITCH, "false", "enable debug logging"),
+                obeyed(
+                        "log-level",
+                        new Kind.Matching(
+                                "(?i)debug|info|warn|warning|error|dpanic|panic|fatal|",
+                                "use debug, info, warn or error"),
+                        "info",
+                        "minimum level: debug, info, warn or error"),
+                obeyed("log-format", new Kind.Choice(List.of("json", "console")), "", "json or console"),
+                obeyed("log-outputs", TEXT, "default", "comma-separated log targets: stderr, stdout or files"),
+                obeyed("log-output", TEXT, "default", "deprecated: use --log-outputs"),
                 obeyed("log-package-levels", TEXT, "", "per-package log levels, such as etcdserver=WARNING"),
                 obeyed("logger", TEXT, "", "set to zap for structured JSON logs (etcd 3.4)"));
     }
@@ -150,8 +188,16 @@ public final class EtcdFlags {
                         new Kind.Choice(Dialect.words()),
                         "2.3",
                         "etcd version to emulate where behavior differs: 0.4, 2.3 or 3.4"),
+                obeyed("config-file", TEXT, "", "YAML or JSON file that replaces etcd's flags and variables"),
+                obeyed("check-config", SWITCH, "false", "validate flags, certificates and data directory, then exit"),
                 obeyed("version", SWITCH, "false", "print the version and exit"),
-                accepted("enable-v2", SWITCH, "true", "accepted for compatibility; the v2 API is always on (etcd 3.4)"),
+                obeyed("enable-v2", SWITCH, "true", "serve the v2 API; false leaves only health, version and metrics"),
+                obeyed(
+                        "v2-deprecation",
+                        new Kind.Choice(List.of(
+                                "not-yet", "write-only", "write-only-skip-check", "write-only-drop-data", "gone")),
+                        "not-yet",
+                        "any stage other than not-yet means --enable-v2=false; no data is deleted"),
                 obeyed("fleet-lock", SWITCH, "false", "serve the reboot lock to FleetLock clients such as Zincati"),
                 obeyed("no-ui", SWITCH, "false", "disable the web console"),
                 obeyed("enable-pprof", SWITCH, "false", "serve runtime profiles at /debug/pprof"),
@@ -188,11 +234,6 @@ public final class EtcdFlags {
 
     private static Flag obeyed(String name, Kind kind, String preset, String about) {
         return new Flag(name, kind, preset, Use.OBEYED, about);
-    }
-
-    /// A flag for a behaviour that this server always has.
-    private static Flag accepted(String name, Kind kind, String preset, String about) {
-        return obeyed(name, kind, preset, about);
     }
 
     private static Flag unused(String name, Kind kind, String preset, String about) {

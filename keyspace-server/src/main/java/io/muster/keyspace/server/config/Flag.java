@@ -2,6 +2,7 @@ package io.muster.keyspace.server.config;
 
 import io.muster.flags.Booleans;
 import io.muster.flags.Durations;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,28 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
             static final Duration MAX = Duration.ofDays(30);
         }
 
+        /// Any duration in Go's notation, including `0`.
+        record Interval() implements Kind {
+            static final String FORM = "[+-]?(0|(([0-9]+\\.?[0-9]*|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)){1,9})";
+        }
+
+        /// Text that matches a regular expression.
+        record Matching(String form, String remedy) implements Kind {}
+
+        /// `Name=true`, several separated by commas.
+        record FeatureGates() implements Kind {
+            static final List<String> NAMES = List.of(
+                    "AllAlpha",
+                    "AllBeta",
+                    "CompactHashCheck",
+                    "InitialCorruptCheck",
+                    "LeaseCheckpoint",
+                    "LeaseCheckpointPersist",
+                    "SetMemberLocalAddr",
+                    "StopGRPCServiceOnDefrag",
+                    "TxnModeWriteWithSharedBuffer");
+        }
+
         record Choice(List<String> words) implements Kind {}
 
         /// `http://host:port`, several separated by commas.
@@ -56,7 +79,7 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
             return switch (this) {
                 case Switch _, Bygone _ -> true;
                 case Refused refused -> refused.alone;
-                case Text _, Secret _, Count _, Seconds _, Timespan _, Choice _, Urls _, Address _ -> false;
+                default -> false;
             };
         }
     }
@@ -65,7 +88,9 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
     enum Use {
         OBEYED,
         /// Accepted without effect, and named in a warning.
-        WITHOUT_EFFECT
+        WITHOUT_EFFECT,
+        /// Refused unless it is empty or has its default value. The flag's description is the remedy.
+        REFUSED
     }
 
     /// The environment variable of this flag.
@@ -73,8 +98,30 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
         return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
+    /// The value, with Go's `0x10`, `0o20`, `0b10000` and `1_000` as decimal numbers if the flag takes one.
+    String decimal(String value) {
+        if (!(kind instanceof Kind.Count || kind instanceof Kind.Matching)
+                || !value.matches(
+                        "(?i)[0-9]{1,3}(_[0-9]{1,3}){1,9}|0x[0-9a-f_]{0,30}[0-9a-f]|0o[0-7]{1,22}|0b[01]{1,64}")) {
+            return value;
+        }
+        String digits = value.replace("_", "");
+        return switch (Character.toLowerCase(digits.charAt(1))) {
+            case 'x' -> new BigInteger(digits.substring(2), 16).toString();
+            case 'o' -> new BigInteger(digits.substring(2), 8).toString();
+            case 'b' -> new BigInteger(digits.substring(2), 2).toString();
+            default -> digits;
+        };
+    }
+
     /// The reason why the flag cannot have this value; empty when it can.
     Optional<String> fault(String value) {
+        if (use == Use.REFUSED) {
+            return faultUnless(value.isEmpty() || value.equals(preset), "--" + name + " is not supported: " + about);
+        }
+        if (value.isEmpty() && (kind instanceof Kind.Urls || (preset.isEmpty() && kind instanceof Kind.Choice))) {
+            return Optional.empty();
+        }
         return switch (kind) {
             case Kind.Text _, Kind.Secret _, Kind.Bygone _ -> Optional.empty();
             case Kind.Switch _ -> faultUnless(Booleans.parse(value).isPresent(), "use true or false");
@@ -85,6 +132,10 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
                 faultUnless(
                         Durations.parse(value, Kind.Timespan.MAX).isPresent(),
                         "use a time with its unit, such as 500ms, 2s or 1m");
+            case Kind.Interval _ ->
+                faultUnless(value.matches(Kind.Interval.FORM), "use a time with its unit, such as 500ms, 2s or 1m");
+            case Kind.Matching matching -> faultUnless(value.matches(matching.form()), matching.remedy());
+            case Kind.FeatureGates _ -> faultInGates(value);
             case Kind.Choice choice ->
                 faultUnless(choice.words().contains(value), "use one of " + String.join(", ", choice.words()));
             case Kind.Urls _ -> ServerUrl.faultInUrls(value);
@@ -92,6 +143,23 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
             case Kind.Refused refused ->
                 Optional.of("flag \"-" + name + "\" is no longer supported; " + refused.remedy());
         };
+    }
+
+    private static Optional<String> faultInGates(String list) {
+        for (String gate : list.split(",", -1)) {
+            String[] parts = gate.split("=", 2);
+            if (gate.isBlank()) {
+                continue;
+            }
+            if (!Kind.FeatureGates.NAMES.contains(parts[0].strip())) {
+                return Optional.of("unrecognized feature gate: " + parts[0].strip() + "; use one of "
+                        + String.join(", ", Kind.FeatureGates.NAMES));
+            }
+            if (parts.length < 2 || Booleans.parse(parts[1].strip()).isEmpty()) {
+                return Optional.of("use " + parts[0].strip() + "=true or " + parts[0].strip() + "=false");
+            }
+        }
+        return Optional.empty();
     }
 
     private static Optional<String> faultUnless(boolean sound, String fault) {

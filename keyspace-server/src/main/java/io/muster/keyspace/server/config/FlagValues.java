@@ -4,6 +4,7 @@ import io.muster.flags.Booleans;
 import io.muster.flags.FlagScanner;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
+import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,15 +16,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The values of flags from the command line, the environment and, for etcd 0.4, files. Each value is checked
+/// The values of flags from the command line, the environment and files. Each value is checked
 /// alone, not yet against the others.
 ///
 /// Messages are those of Go's flag package, which etcd's users know. The first operand ends the flags.
 final class FlagValues {
     private static final String PREFIX = "ETCD_";
 
+    private static final String FILE = "config-file";
+    private static final String FILE_VARIABLE = "ETCD_CONFIG_FILE";
+
     private final FlagTable table;
-    private final Dialect dialect;
+    private Dialect dialect;
+    private @Nullable FlagValues withoutFileVariable;
     private final Map<Flag, String> given = new LinkedHashMap<>();
     private final List<String> usageFaults = new ArrayList<>();
     private final List<String> faults = new ArrayList<>();
@@ -32,12 +37,22 @@ final class FlagValues {
     private boolean helpAsked;
 
     /// Reads all sources. The command line wins over variables, and variables win over files. Empty variables
-    /// count as absent.
+    /// count as absent. As in etcd, `--config-file` replaces all other sources of etcd's flags.
     FlagValues(List<String> args, Map<String, String> environment) {
         dialect = dialect(args, environment);
         table = EtcdFlags.of(dialect);
         readArguments(new FlagScanner(args));
-        readEnvironment(new TreeMap<>(environment));
+        Map<String, String> variables = new TreeMap<>(environment);
+        String variable = Objects.requireNonNullElse(variables.remove(FILE_VARIABLE), "");
+        if (!isGiven(FILE) && !variable.isEmpty()) {
+            withoutFileVariable = new FlagValues(args, variables);
+            given.put(flag(FILE), variable);
+        }
+        if (isGiven(FILE) && !isOn("version")) {
+            readConfigFile(variables);
+        } else {
+            readEnvironment(variables);
+        }
         if (dialect == Dialect.V0_4) {
             readFiles();
         }
@@ -81,29 +96,45 @@ final class FlagValues {
         warnings.add(line);
     }
 
+    /// Whether the flag has a value that is not empty.
     boolean isGiven(String name) {
+        return !given.getOrDefault(flag(name), "").isEmpty();
+    }
+
+    /// Whether the flag has any value, even an empty one.
+    boolean isPresent(String name) {
         return given.containsKey(flag(name));
+    }
+
+    /// The values that apply without `ETCD_CONFIG_FILE`; empty unless that variable selects the file.
+    Optional<FlagValues> withoutFileVariable() {
+        return Optional.ofNullable(withoutFileVariable);
     }
 
     /// The given value, otherwise the default.
     String text(String name) {
         Flag flag = flag(name);
-        return given.getOrDefault(flag, flag.preset());
+        return flag.kind() instanceof Kind.Urls && !isGiven(name)
+                ? flag.preset()
+                : given.getOrDefault(flag, flag.preset());
     }
 
     boolean isOn(String name) {
         return Booleans.parse(text(name)).orElse(false);
     }
 
-    /// The value of a count. One that is too large is a fault, and gives the default.
     int count(String name) {
-        String text = text(name);
-        try {
-            return Integer.parseInt(text);
-        } catch (NumberFormatException e) {
-            faults.add("--" + name + "=" + text + " is too large; use at most " + Integer.MAX_VALUE);
-            return Integer.parseInt(flag(name).preset());
+        return countUpTo(name, Integer.MAX_VALUE);
+    }
+
+    /// The value of a count. A larger one is reduced with a warning, because etcd accepts 64 bits.
+    int countUpTo(String name, int max) {
+        BigInteger count = new BigInteger(text(name));
+        if (count.compareTo(BigInteger.valueOf(max)) <= 0) {
+            return count.intValue();
         }
+        warnings.add("--" + name + "=" + count + " is reduced to the maximum of " + max);
+        return max;
     }
 
     /// The value of a number of bytes, which may be larger.
@@ -202,7 +233,8 @@ final class FlagValues {
                 return;
             }
             Flag flag = byVariable.get(variable);
-            if (flag == null) {
+            // Container images set ETCD_VERSION to the version that they contain.
+            if (flag == null || (flag.name().equals("version") && value.matches("latest|v?[0-9]+\\..*"))) {
                 // The value is not logged, because variables of containers often contain passwords.
                 warnings.add("unrecognized environment variable " + variable);
             } else if (given.containsKey(flag)) {
@@ -218,6 +250,49 @@ final class FlagValues {
         });
     }
 
+    private void readConfigFile(Map<String, String> variables) {
+        String path = text(FILE);
+        List<String> unused = new ArrayList<>();
+        for (Flag flag : List.copyOf(given.keySet())) {
+            if (isReplacedByFile(flag)) {
+                given.remove(flag);
+                unused.add("--" + flag.name());
+            }
+        }
+        table.byVariable().forEach((variable, flag) -> {
+            if (isReplacedByFile(flag) && !variables.getOrDefault(variable, "").isEmpty()) {
+                variables.remove(variable);
+                unused.add(variable);
+            }
+        });
+        readEnvironment(variables);
+        notices.add("loaded server configuration from " + path);
+        if (!unused.isEmpty()) {
+            unused.sort(null);
+            warnings.add("as in etcd, the configuration file " + path + " replaces these settings, which are ignored: "
+                    + String.join(", ", unused) + "; move them into the file"
+                    + (withoutFileVariable == null ? "" : ", or unset " + FILE_VARIABLE));
+        }
+        ConfigFile file = ConfigFile.read(path, table);
+        faults.addAll(file.faults());
+        warnings.addAll(file.warnings());
+        file.values().forEach((flag, value) -> {
+            if (!given.containsKey(flag)) {
+                take(flag, value).ifPresent(faults::add);
+            }
+        });
+        Dialect named = Dialect.of(text("compat"));
+        if (named == Dialect.V0_4 && dialect != named) {
+            faults.add(path + ": compat 0.4 changes the meaning of other keys; pass it as --compat=0.4");
+        } else {
+            dialect = named;
+        }
+    }
+
+    private static boolean isReplacedByFile(Flag flag) {
+        return !flag.name().equals(FILE) && !EtcdFlags.MUSTER_ONLY.contains(flag.name());
+    }
+
     private void readFiles() {
         V04File file = V04File.read(text("config"), table);
         faults.addAll(file.faults());
@@ -231,7 +306,8 @@ final class FlagValues {
         });
     }
 
-    private Optional<String> take(Flag flag, String value) {
+    private Optional<String> take(Flag flag, String written) {
+        String value = flag.decimal(written);
         Optional<String> fault = flag.fault(value);
         if (fault.isEmpty()) {
             given.put(flag, value);

@@ -11,6 +11,9 @@ public sealed interface Invocation {
     /// Serve until stopped.
     record Serve(ServerConfig config) implements Invocation {}
 
+    /// Report whether a server would start.
+    record Check(ServerConfig config) implements Invocation {}
+
     /// Print a text and exit with 0.
     record Print(String text) implements Invocation {}
 
@@ -25,7 +28,8 @@ public sealed interface Invocation {
         if (values.usageFaults().isEmpty() && values.isOn("version")) {
             return new Print(version(values.dialect()));
         }
-        return new Serve(new ConfigReader(values).read());
+        ServerConfig config = new ConfigReader(values).read();
+        return values.isOn("check-config") ? new Check(config) : new Serve(config);
     }
 
     // The first line is etcd's, which scripts parse.

@@ -7,11 +7,18 @@ import java.util.List;
 ///
 /// @param json whether each line is an object
 /// @param levels the levels of single packages
+/// @param outputs `stderr`, `stdout` or files
 /// @param notices the used variables
 /// @param warnings flags without effect, and unknown variables
 public record LogSettings(
-        boolean debug, boolean json, PackageLevels levels, List<String> notices, List<String> warnings) {
+        boolean debug,
+        boolean json,
+        PackageLevels levels,
+        List<String> outputs,
+        List<String> notices,
+        List<String> warnings) {
     public LogSettings {
+        outputs = List.copyOf(outputs);
         notices = List.copyOf(notices);
         warnings = List.copyOf(warnings);
     }

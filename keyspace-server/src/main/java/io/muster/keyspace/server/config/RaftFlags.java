@@ -12,6 +12,8 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
     private static final Duration ELECTION_MAX = Duration.ofSeconds(50);
     // Events are held in memory and are part of every snapshot.
     private static final int WATCH_HISTORY_MAX = 1_000_000;
+    // The Raft engine allocates a slot for each entry at its start.
+    private static final int SNAPSHOT_COUNT_MAX = 1_000_000;
 
     RaftSettings read() {
         Duration heartbeat = millis("heartbeat-interval");
@@ -22,11 +24,7 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
             election = RaftSettings.DEFAULT.election();
         }
         return new RaftSettings(
-                heartbeat,
-                election,
-                values.countOrPreset("snapshot-count"),
-                watchHistory(),
-                values.isOn("strict-reconfig-check"));
+                heartbeat, election, snapshotCount(), watchHistory(), values.isOn("strict-reconfig-check"));
     }
 
     private Duration election(Duration heartbeat, Duration election) {
@@ -62,6 +60,11 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
         String old = "peer-" + name;
         boolean isOld = values.dialect() == Dialect.V0_4 && values.isGiven(old);
         return Duration.ofMillis(values.count(isOld ? old : name));
+    }
+
+    private int snapshotCount() {
+        int entries = values.countUpTo("snapshot-count", SNAPSHOT_COUNT_MAX);
+        return entries > 0 ? entries : RaftSettings.DEFAULT.snapshotCount();
     }
 
     private int watchHistory() {

@@ -21,6 +21,8 @@ public record ServerAddresses(
         List<ServerUrl> listenClients,
         List<ServerUrl> advertiseClients,
         List<ServerUrl> listenMetrics) {
+    private static final String ETCD3_PEER_URL = "http://localhost:2380";
+
     /// The addresses that are served with the certificate for clients.
     public List<ServerUrl> listenOutside() {
         return Stream.concat(listenClients.stream(), listenMetrics.stream()).toList();
@@ -29,11 +31,20 @@ public record ServerAddresses(
     /// @param faults called with contradictions between flags, in etcd's words
     static ServerAddresses of(FlagValues values, Consumer<String> faults) {
         Reading reading = new Reading(values, faults);
+        List<ServerUrl> listenPeers = reading.listen("listen-peer-urls", "peer-bind-addr", "peer-addr", "peer-");
+        List<ServerUrl> advertisePeers = reading.advertise("initial-advertise-peer-urls", "peer-addr", "peer-");
+        boolean namesPeers = values.isGiven("initial-advertise-peer-urls") || values.isGiven("peer-addr");
+        if (!namesPeers && reading.expectsEtcd3PeerUrl()) {
+            advertisePeers = ServerUrl.parseAll(ETCD3_PEER_URL);
+            if (!values.isGiven("listen-peer-urls") && !values.isGiven("peer-bind-addr")) {
+                listenPeers = advertisePeers;
+            }
+        }
         return new ServerAddresses(
-                reading.listen("listen-peer-urls", "peer-bind-addr", "peer-addr", "peer-"),
-                reading.advertise("initial-advertise-peer-urls", "peer-addr", "peer-"),
-                values.isGiven("initial-advertise-peer-urls") || values.isGiven("peer-addr"),
-                reading.listen("listen-client-urls", "bind-addr", "addr", ""),
+                listenPeers,
+                advertisePeers,
+                namesPeers,
+                reading.listenClients(),
                 reading.advertise("advertise-client-urls", "addr", ""),
                 values.isGiven("listen-metrics-urls")
                         ? ServerUrl.parseAll(values.text("listen-metrics-urls"))
@@ -41,6 +52,26 @@ public record ServerAddresses(
     }
 
     private record Reading(FlagValues values, Consumer<String> faults) {
+        // etcd 3 dropped port 7001 from the default, so an initial cluster written for it lists port 2380 alone.
+        boolean expectsEtcd3PeerUrl() {
+            String self = values.text("name") + "=";
+            List<String> listed = Stream.of(values.text("initial-cluster").split(",", -1))
+                    .map(String::strip)
+                    .filter(entry -> entry.startsWith(self))
+                    .map(entry -> entry.substring(self.length()).replace("127.0.0.1", "localhost"))
+                    .toList();
+            return values.dialect() != Dialect.V0_4 && listed.equals(List.of(ETCD3_PEER_URL));
+        }
+
+        List<ServerUrl> listenClients() {
+            if (!values.isGiven("listen-client-http-urls")) {
+                return listen("listen-client-urls", "bind-addr", "addr", "");
+            }
+            values.warn("--listen-client-http-urls leaves only gRPC on --listen-client-urls, and Muster has no v3"
+                    + " API, so it does not listen there; remove --listen-client-http-urls to serve HTTP there");
+            return ServerUrl.parseAll(values.text("listen-client-http-urls"));
+        }
+
         // Without a listening address, the port of the advertised one is used on every address of the
         // machine.
         List<ServerUrl> listen(String urls, String bindAddress, String address, String kind) {

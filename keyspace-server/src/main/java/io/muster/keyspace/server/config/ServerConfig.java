@@ -8,7 +8,6 @@ import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.keyspace.server.raft.RaftSettings;
-import io.muster.keyspace.server.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +17,8 @@ import java.util.Map;
 ///
 /// @param joining whether the cluster is already running (`--initial-cluster-state=existing`)
 /// @param forceNewCluster whether to start a cluster of one member from the existing data
+/// @param v2Requested whether `--enable-v2=true` was given, rather than implied
 /// @param clients the settings of the client ports
-/// @param clientTls the TLS of the client ports
-/// @param peerTls the TLS of the peer ports, and of connections to other members
 /// @param proxy the settings of a proxy
 public record ServerConfig(
         String name,
@@ -28,11 +26,11 @@ public record ServerConfig(
         ClusterSource source,
         boolean joining,
         boolean forceNewCluster,
+        boolean v2Requested,
         DataSettings data,
         RaftSettings raft,
         ClientSettings clients,
-        TlsSettings clientTls,
-        TlsSettings peerTls,
+        TlsConfig tls,
         ServerMode mode,
         ProxySettings proxy,
         LogSettings logging) {
@@ -67,6 +65,7 @@ public record ServerConfig(
     public static ServerConfig parse(List<String> args, Map<String, String> environment) throws StartFailure {
         return switch (Invocation.of(args, environment)) {
             case Invocation.Serve serve -> serve.config();
+            case Invocation.Check _ -> throw new StartFailure("--check-config starts no server; omit it");
             case Invocation.Print _ -> throw new StartFailure("--version and --help start no server; omit them");
         };
     }

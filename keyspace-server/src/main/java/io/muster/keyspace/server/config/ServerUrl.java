@@ -2,14 +2,19 @@ package io.muster.keyspace.server.config;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// An address for listening or advertising, written `http://host:port`.
+/// An address for listening or advertising, written `http://host:port`. As in etcd, everything after `unix://` or
+/// `unixs://` is the path of a socket file, even `host:port`.
 ///
 /// @param text the URL as written, which is also advertised
 /// @param host without brackets; empty means every address of the machine
+/// @param port 0 for a Unix socket
 public record ServerUrl(String text, boolean secure, String host, int port) {
     /// The URLs as written.
     static List<String> texts(List<ServerUrl> urls) {
@@ -20,9 +25,12 @@ public record ServerUrl(String text, boolean secure, String host, int port) {
     ///
     /// @throws IllegalArgumentException with a reason for the user
     public static ServerUrl parse(String text) {
+        if (isUnix(text)) {
+            return unix(text);
+        }
         boolean secure = text.startsWith("https://");
         if (!secure && !text.startsWith("http://")) {
-            throw new IllegalArgumentException("URL scheme must be http or https: " + text);
+            throw new IllegalArgumentException("URL scheme must be http, https, unix, or unixs: " + text);
         }
         String authority = text.substring(secure ? 8 : 7);
         int end = indexOfAny(authority, "/?#");
@@ -44,14 +52,20 @@ public record ServerUrl(String text, boolean secure, String host, int port) {
     public static List<ServerUrl> parseAll(String list) {
         return Arrays.stream(list.split(",", -1))
                 .map(String::strip)
+                .distinct()
                 .sorted()
                 .map(ServerUrl::parse)
                 .toList();
     }
 
     /// Whether both cannot be used for listening at the same time.
-    boolean overlaps(ServerUrl other) {
-        return port == other.port && port != 0 && (host.equals(other.host) || isEverywhere() || other.isEverywhere());
+    public boolean overlaps(ServerUrl other) {
+        if (isUnix(text) && isUnix(other.text)) {
+            return socketFile(text).equals(socketFile(other.text));
+        }
+        return port == other.port
+                && port != 0
+                && (isEverywhere() || other.isEverywhere() || socketAddress().equals(other.socketAddress()));
     }
 
     /// Whether only this machine can reach it.
@@ -90,7 +104,10 @@ public record ServerUrl(String text, boolean secure, String host, int port) {
     }
 
     /// The address to bind. It is unresolved when the host is unknown.
-    public InetSocketAddress socketAddress() {
+    public SocketAddress socketAddress() {
+        if (isUnix(text)) {
+            return UnixDomainSocketAddress.of(socketFile(text));
+        }
         if (host.isEmpty()) {
             return new InetSocketAddress(port);
         }
@@ -103,6 +120,24 @@ public record ServerUrl(String text, boolean secure, String host, int port) {
     @Override
     public String toString() {
         return text;
+    }
+
+    private static boolean isUnix(String url) {
+        return url.startsWith("unix://") || url.startsWith("unixs://");
+    }
+
+    private static Path socketFile(String url) {
+        return Path.of(url.substring(url.indexOf("://") + 3));
+    }
+
+    // The host only matters for certificates and the Host header.
+    private static ServerUrl unix(String url) {
+        String file = socketFile(url).toString();
+        if (file.isEmpty()) {
+            throw new IllegalArgumentException("URL names no socket file: " + url + "; use unix:///run/etcd.sock");
+        }
+        String host = file.matches("[^/:]+:[0-9]+") ? file.substring(0, file.indexOf(':')) : "localhost";
+        return new ServerUrl(url, url.startsWith("unixs"), host, 0);
     }
 
     private static String host(String host, String url) {

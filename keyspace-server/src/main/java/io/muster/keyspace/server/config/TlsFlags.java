@@ -1,64 +1,199 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.keyspace.server.config.Flag.Kind;
+import io.muster.keyspace.server.tls.RevocationList;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.tls.TlsProtocols;
+import io.muster.keyspace.server.tls.TlsRules;
 import io.muster.keyspace.server.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The reader of the TLS flags. There are two sets of them: one for clients, and one for members with the
-/// prefix `peer-`. Warnings and error messages are etcd's. Source: `security.md` of etcd 2.3.
+/// prefix `peer-`. Warnings and error messages are etcd's. It reads no files.
 ///
 /// @param faults called with contradictions between flags
 record TlsFlags(FlagValues values, List<String> faults) {
-    TlsSettings clients(List<ServerUrl> listen) {
-        return read("client", "", listen);
+    private static final String SKIP_SAN = "peer-skip-client-san-verification";
+    private static final String VALIDITY = "self-signed-cert-validity";
+    // The longest period that etcd can represent.
+    private static final int MAX_YEARS = 292;
+
+    /// The TLS flags that etcd 3.3 to 3.6 added.
+    static final List<Flag> LATER = List.of(
+            text("client-crl-file", "revocation list (CRL) for client certificates"),
+            text("client-cert-allowed-cn", "comma-separated common names; a client certificate must have one"),
+            text("client-cert-allowed-hostname", "comma-separated SANs; a client certificate must match one"),
+            text("client-cert-file", "certificate that a proxy presents to members (default: --cert-file)"),
+            text("client-key-file", "private key for --client-cert-file"),
+            text("peer-crl-file", "revocation list (CRL) for peer certificates"),
+            text("peer-cert-allowed-cn", "comma-separated common names; a peer certificate must have one"),
+            text("peer-cert-allowed-hostname", "comma-separated SANs; a peer certificate must match one"),
+            text("peer-client-cert-file", "certificate for outgoing peer connections (default: --peer-cert-file)"),
+            text("peer-client-key-file", "private key for --peer-client-cert-file"),
+            flag(SKIP_SAN, new Kind.Switch(), "false", "do not match a peer's address against its certificate"),
+            flag("experimental-" + SKIP_SAN, new Kind.Switch(), "false", "same as --" + SKIP_SAN),
+            text("cipher-suites", "comma-separated cipher suites for TLS 1.2, by their names in Go"),
+            flag("tls-min-version", new Kind.Text(), "TLS1.2", "minimum TLS version: TLS1.2 or TLS1.3"),
+            text("tls-max-version", "maximum TLS version: TLS1.2 or TLS1.3"),
+            flag(VALIDITY, new Kind.Count(), "1", "validity of new self-signed certificates in years"));
+
+    /// The other implemented flags that only a configuration for etcd 3 has.
+    private static final List<String> ETCD3 = List.of(
+            "config-file",
+            "listen-client-http-urls",
+            "log-level",
+            "log-output",
+            "log-outputs",
+            "log-format",
+            "discovery-srv-name");
+
+    /// The flags of etcd 3 that Muster has had since its first release. The first one given counts.
+    private static final List<String> SHARED =
+            List.of("enable-v2", "auto-tls", "peer-auto-tls", "listen-metrics-urls", "logger", "discovery-token");
+
+    /// Reads all TLS flags.
+    ///
+    /// @param peers the peer URLs that this server listens on
+    TlsConfig read(List<ServerUrl> clients, List<ServerUrl> peers) {
+        TlsProtocols protocols = new TlsProtocolFlags(values, faults).read();
+        TlsSettings ofClients = read("client", "", clients, protocols);
+        TlsSettings ofPeers = read("peer", "peer-", peers, protocols);
+        int given = values.count(VALIDITY);
+        // In etcd's configuration file, 0 selects the default.
+        int years = given == 0 && values.isGiven("config-file") ? 1 : given;
+        if ((ofClients.selfSigned() || ofPeers.selfSigned()) && (years < 1 || years > MAX_YEARS)) {
+            faults.add("--" + VALIDITY + "=" + years + " is invalid; use 1 to " + MAX_YEARS + " years");
+        }
+        Stream<String> listed =
+                Stream.concat(LATER.stream(), Etcd3Flags.all().stream()).map(Flag::name);
+        return new TlsConfig(
+                ofClients,
+                ofPeers,
+                years,
+                values.isOn(SKIP_SAN) || values.isOn("experimental-" + SKIP_SAN),
+                values.isGiven("compat"),
+                firstGiven(Stream.concat(ETCD3.stream(), listed)),
+                firstGiven(SHARED.stream()));
     }
 
-    TlsSettings peers(List<ServerUrl> listen) {
-        return read("peer", "peer-", listen);
+    private Optional<String> firstGiven(Stream<String> flags) {
+        return flags.filter(name -> values.table().named(name).isPresent() && values.isGiven(name))
+                .findFirst();
     }
 
-    private TlsSettings read(String kind, String prefix, List<ServerUrl> listen) {
-        Path certificate = values.path(prefix + "cert-file");
-        Path key = values.path(prefix + "key-file");
-        Path bygone = values.path(prefix + "ca-file");
-        Path authorities = values.path(prefix + "trusted-ca-file");
-        String pair = "--" + prefix + "cert-file and --" + prefix + "key-file";
-        if ((certificate == null) != (key == null)) {
-            faults.add(pair + " go together; set both or none");
+    private TlsSettings read(String kind, String prefix, List<ServerUrl> listen, TlsProtocols protocols) {
+        if (!isPair(prefix) || !isPair(prefix + "client-")) {
             return TlsSettings.NONE;
         }
+        Path bygone = values.path(prefix + "ca-file");
         if (bygone != null) {
             values.warn("--" + prefix + "ca-file is deprecated; use --" + prefix + "trusted-ca-file with --" + prefix
                     + "client-cert-auth");
         }
+        List<Path> trusted = Stream.of(bygone, values.path(prefix + "trusted-ca-file"))
+                .filter(Objects::nonNull)
+                .toList();
+        TlsFiles files = files(prefix, trusted);
+        boolean hasCertificate = files != null && files.certificate() != null;
         boolean demanding = values.isOn(prefix + "client-cert-auth") || bygone != null;
-        boolean selfSigned = values.isOn(prefix + "auto-tls") && certificate == null;
+        boolean selfSigned = values.isOn(prefix + "auto-tls") && !hasCertificate;
+        List<String> restrictions = Stream.of("-crl-file", "-cert-allowed-cn", "-cert-allowed-hostname")
+                .map(suffix -> kind + suffix)
+                .filter(this::isSet)
+                .toList();
         for (ServerUrl endpoint : listen) {
-            if (endpoint.secure() && certificate == null && !selfSigned) {
+            if (endpoint.secure() && !hasCertificate && !selfSigned) {
                 faults.add("cannot listen on TLS for " + endpoint + ": KeyFile and CertFile are not presented; set "
-                        + pair + ", or --" + prefix + "auto-tls for a trial");
+                        + pair(prefix) + ", or --" + prefix + "auto-tls for a trial");
             }
-            String plain = "The scheme of " + kind + " url " + endpoint + " is HTTP while " + kind;
-            if (!endpoint.secure() && certificate != null) {
-                values.warn(plain + " key/cert files are presented. Ignored " + kind + " key/cert files.");
+            String plain = "The scheme of " + kind + " url " + endpoint + " is HTTP while ";
+            if (!endpoint.secure() && hasCertificate) {
+                values.warn(plain + kind + " key/cert files are presented. Ignored " + kind + " key/cert files.");
             }
             if (!endpoint.secure() && demanding) {
-                values.warn(plain + " cert auth (--" + prefix + "client-cert-auth) is enabled. Ignored " + kind
+                values.warn(plain + kind + " cert auth (--" + prefix + "client-cert-auth) is enabled. Ignored " + kind
                         + " cert auth for this url.");
+            } else if (!endpoint.secure()) {
+                restrictions.forEach(flag -> values.warn(plain + "--" + flag + " is set. Ignored for this url."));
             }
         }
-        List<Path> trusted =
-                Stream.of(bygone, authorities).filter(Objects::nonNull).toList();
         if (demanding && trusted.isEmpty()) {
             values.warn("--" + prefix + "client-cert-auth without --" + prefix
                     + "trusted-ca-file accepts every client with a certificate from a public authority");
         }
-        return new TlsSettings(
-                certificate == null && trusted.isEmpty() ? null : new TlsFiles(certificate, key, trusted),
-                demanding,
-                selfSigned);
+        boolean unverifiedPeers = selfSigned && kind.equals("peer");
+        if (unverifiedPeers && demanding) {
+            values.warn("members with --peer-auto-tls have no certificate that --peer-client-cert-auth accepts, so"
+                    + " they cannot connect to each other; remove one of the two flags");
+        }
+        for (String flag : restrictions) {
+            if (unverifiedPeers) {
+                faults.add("--" + flag + " cannot be enforced with --peer-auto-tls, which verifies no certificate;"
+                        + " remove one of the two");
+            } else if (!demanding && trusted.isEmpty() && listen.stream().anyMatch(ServerUrl::secure)) {
+                faults.add("--" + flag + " cannot be enforced while clients need no certificate; set --" + prefix
+                        + "client-cert-auth and --" + prefix + "trusted-ca-file, or remove it");
+            }
+        }
+        TlsFiles outgoing = isSet(prefix + "client-cert-file") ? files(prefix + "client-", trusted) : files;
+        return new TlsSettings(files, outgoing, demanding, selfSigned, rules(kind, protocols));
+    }
+
+    private TlsRules rules(String kind, TlsProtocols protocols) {
+        Path crl = values.path(kind + "-crl-file");
+        List<String> commonNames = names(kind + "-cert-allowed-cn");
+        List<String> hostnames = names(kind + "-cert-allowed-hostname");
+        if (!commonNames.isEmpty() && !hostnames.isEmpty()) {
+            faults.add("--" + kind + "-cert-allowed-cn and --" + kind
+                    + "-cert-allowed-hostname are mutually exclusive; set only one");
+        }
+        return new TlsRules(protocols, crl == null ? null : new RevocationList(crl), commonNames, hostnames);
+    }
+
+    // etcd 3.5 takes a list. Earlier versions take one name, which may contain commas.
+    private List<String> names(String flag) {
+        String text = values.text(flag);
+        return Stream.concat(Stream.of(text.split(",", -1)), Stream.of(text))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    private @Nullable TlsFiles files(String prefix, List<Path> trusted) {
+        Path certificate = values.path(prefix + "cert-file");
+        Path key = values.path(prefix + "key-file");
+        if (certificate != null && key != null) {
+            return new TlsFiles(certificate, key, trusted);
+        }
+        return trusted.isEmpty() ? null : new TlsFiles(null, null, trusted);
+    }
+
+    private boolean isPair(String prefix) {
+        boolean isPair = isSet(prefix + "cert-file") == isSet(prefix + "key-file");
+        if (!isPair) {
+            faults.add(pair(prefix) + " go together; set both or none");
+        }
+        return isPair;
+    }
+
+    private boolean isSet(String flag) {
+        return !values.text(flag).isEmpty();
+    }
+
+    private static String pair(String prefix) {
+        return "--" + prefix + "cert-file and --" + prefix + "key-file";
+    }
+
+    private static Flag text(String name, String about) {
+        return flag(name, new Kind.Text(), "", about);
+    }
+
+    private static Flag flag(String name, Kind kind, String preset, String about) {
+        return new Flag(name, kind, preset, Flag.Use.OBEYED, about);
     }
 }

@@ -17,6 +17,7 @@ final class Usage {
             """;
 
     private static final String HEAD = """
+            To test a configuration without starting a server, add --check-config.
             Flags take one or two dashes. Each --some-flag can also be set with the environment variable ETCD_SOME_FLAG.
 
             """;
@@ -32,7 +33,12 @@ final class Usage {
         String preset = flag.preset().isEmpty() ? "" : " '" + flag.preset() + "'";
         // These say so themselves.
         boolean tells = flag.kind() instanceof Flag.Kind.Bygone;
-        String idle = flag.use() == Flag.Use.WITHOUT_EFFECT && !tells ? " (no effect)" : "";
-        return "  --" + flag.name() + preset + "\n        " + flag.about() + idle + "\n";
+        String about =
+                switch (flag.use()) {
+                    case OBEYED -> flag.about();
+                    case WITHOUT_EFFECT -> flag.about() + (tells ? "" : " (no effect)");
+                    case REFUSED -> "other values are refused: " + flag.about();
+                };
+        return "  --" + flag.name() + preset + "\n        " + about + "\n";
     }
 }

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.console;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.keyspace.server.page.Excerpt;
 
 /// A remembered change of a key.
 ///
@@ -17,7 +18,7 @@ record ChangeRow(String index, String what, KeyLink link, boolean elsewhere, Str
     static ChangeRow of(Event event, Key page) {
         Key key = event.node().key();
         Node held = event.node().value() == null && event.prevNode() != null ? event.prevNode() : event.node();
-        String value = KeyLink.begin(held.value(), VALUE_MAX);
+        String value = held.value() == null ? "" : Excerpt.of(held.value(), VALUE_MAX);
         return new ChangeRow(
                 Long.toUnsignedString(event.index()),
                 word(event),

@@ -5,9 +5,10 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.KeySubscription;
 import io.muster.keyspace.server.page.AcceptHeader;
 import io.muster.keyspace.server.page.Assets;
-import io.muster.keyspace.server.page.HtmlResponse;
 import io.muster.keyspace.server.page.LivePages;
 import io.muster.keyspace.server.page.LiveSource;
+import io.muster.keyspace.server.page.Page;
+import io.muster.keyspace.server.page.PageSender;
 import io.muster.keyspace.server.page.PageTemplates;
 import io.muster.keyspace.server.page.PageUpdate;
 import io.muster.keyspace.server.raft.MemberView;
@@ -15,7 +16,6 @@ import io.muster.keyspace.server.web.Cors;
 import io.muster.keyspace.server.web.FormBody;
 import io.muster.keyspace.server.web.PlainText;
 import io.muster.keyspace.server.web.PortUsage;
-import io.muster.keyspace.server.web.RequestBody;
 import io.muster.keyspace.server.web.RequestTarget;
 import java.time.Duration;
 import java.util.List;
@@ -28,63 +28,45 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the pages. It never holds the thread that calls it.
 public final class Console implements AutoCloseable {
-    private static final String LOG_IN = "/log-in";
-    private static final String LOG_OUT = "/log-out";
+    static final String LOG_IN = "/log-in";
+    static final String LOG_OUT = "/log-out";
 
     /// Where etcd 0.4 had a page of this kind.
-    private static final String DASHBOARD = "/mod/dashboard";
+    static final String DASHBOARD = "/mod/dashboard";
 
     private static final Duration LOOK_INTERVAL = Duration.ofSeconds(2);
 
     private final Doorkeeper doorkeeper;
-    private final PortUsage usage;
     private final Cors cors;
-    private final int maxRequestBytes;
     private final MemberView member;
     private final Assets assets = new Assets();
     private final Overview overview;
     private final KeyPages keys;
     private final FormWrites writes;
-    private final LivePages live = new LivePages();
+    private final PageSender pages;
+    private final LivePages live;
     private final Template whole;
     private final Template still;
     private final Template changing;
 
     /// @param cors the other pages that may send forms
-    /// @param maxRequestBytes the largest form
-    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, int maxRequestBytes) {
+    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors) {
         this.member = member;
         this.cors = cors;
         this.doorkeeper = doorkeeper;
-        this.usage = usage;
-        this.maxRequestBytes = maxRequestBytes;
         this.overview = new Overview(member);
         this.keys = new KeyPages(member, assets);
         this.writes = new FormWrites(member.keyspace(), usage.pendingWrites);
+        this.pages = new PageSender(usage.responseBytes);
+        this.live = new LivePages(pages);
         PageTemplates templates = new PageTemplates(Console.class);
         this.whole = templates.compile("live-page");
         this.still = templates.compile("still-page");
         this.changing = templates.compile("live");
     }
 
-    /// Whether a browser asks for a page here, or for a part of one.
-    ///
-    /// @param path decoded
-    public static boolean isAskedFor(String path, Request request) {
-        boolean isGet = request.getMethod().equals("GET");
-        if (isGet && Assets.isPath(path)) {
-            return true;
-        }
-        boolean isShown = path.equals("/") || path.startsWith(DASHBOARD);
-        boolean takesForms = path.equals(LOG_IN) || path.equals(LOG_OUT) || isKey(path);
-        return (isGet
-                        ? isShown || takesForms
-                        : takesForms && request.getMethod().equals("POST"))
-                && (AcceptHeader.asks(request.getHeaders()) || AcceptHeader.follows(request.getHeaders()));
-    }
-
-    /// Answers a request for which [#isAskedFor] is true.
-    public void serve(String path, Request request, Response response, Callback callback) {
+    /// Responds to a request for one of the [ConsoleRoutes].
+    void serve(String path, byte[] body, Request request, Response response, Callback callback) {
         if (Assets.isPath(path)) {
             if (!assets.serve(path, response, callback)) {
                 Response.writeError(request, response, callback, 404);
@@ -94,39 +76,32 @@ public final class Console implements AutoCloseable {
         if (path.startsWith(DASHBOARD)) {
             moveOn("/", response, callback);
         } else if (request.getMethod().equals("GET")) {
-            doorkeeper.admit(
-                    request,
-                    response,
-                    callback,
-                    visitor -> later(request, response, callback, () -> {
-                        PageFields query =
-                                PageFields.of(RequestTarget.of(request).query());
-                        if (AcceptHeader.follows(request.getHeaders())) {
-                            live.follow(updates(path, query, visitor), request, response, callback);
-                        } else {
-                            show(page(path, query, visitor), response, callback);
-                        }
-                    }));
+            PageFields query = PageFields.of(RequestTarget.of(request).query());
+            if (!refuses(path, query, response, callback)) {
+                doorkeeper.admit(
+                        request,
+                        response,
+                        callback,
+                        visitor -> PageSender.later(request, response, callback, () -> {
+                            if (AcceptHeader.follows(request.getHeaders())) {
+                                live.follow(updates(path, query, visitor), request, response, callback);
+                            } else {
+                                prepare(path);
+                                pages.build(() -> framed(page(path, query, visitor)), response, callback);
+                            }
+                        }));
+            }
         } else if (cors.isForeign(request)) {
             PlainText.sendAndClose(403, Cors.refusal(request) + "\n", response, callback);
         } else if (path.equals(LOG_OUT)) {
             doorkeeper.logOut(request, response);
             moveOn("/", response, callback);
         } else {
-            RequestBody.read(request, response, maxRequestBytes, usage, new RequestBody.Reader() {
-                @Override
-                public void onBody(byte[] body) {
-                    String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
-                    PageFields form = PageFields.of(FormBody.of(type, body).fields());
-                    take(path, form, request, response, callback);
-                }
-
-                @Override
-                public void onFault(RequestBody.Fault fault) {
-                    int status = fault == RequestBody.Fault.TOO_LARGE ? 413 : 503;
-                    Response.writeError(request, response, callback, status, "cannot read the form: " + fault);
-                }
-            });
+            String type = request.getHeaders().get(HttpHeader.CONTENT_TYPE);
+            PageFields form = PageFields.of(FormBody.of(type, body).fields());
+            if (!refuses(path, form, response, callback)) {
+                take(path, form, request, response, callback);
+            }
         }
     }
 
@@ -148,9 +123,9 @@ public final class Console implements AutoCloseable {
                             request,
                             response,
                             callback,
-                            visitor -> later(request, response, callback, () -> {
+                            visitor -> PageSender.later(request, response, callback, () -> {
                                 String error = "Invalid username or password.";
-                                show(entry(visitor, form, 403, name, error), response, callback);
+                                pages.send(framed(entry(visitor, form, 403, name, error)), response, callback);
                             }));
                 }
             });
@@ -161,19 +136,33 @@ public final class Console implements AutoCloseable {
                 request,
                 response,
                 callback,
-                visitor -> later(request, response, callback, () -> {
+                visitor -> PageSender.later(request, response, callback, () -> {
                     switch (writes.carryOut(key, form, visitor)) {
                         // Reloading the page must not write again.
                         case FormAnswer.Done done -> moveOn(done.next(), response, callback);
                         case FormAnswer.Refused refused ->
-                            show(keys.again(key, form, visitor, refused), response, callback);
+                            pages.build(() -> again(key, form, visitor, refused), response, callback);
                     }
                 }));
     }
 
+    /// Rejects a key or field that is too long for a page.
+    private static boolean refuses(String path, PageFields fields, Response response, Callback callback) {
+        Optional<String> excess = fields.excess().or(() -> isKey(path) ? KeyLink.excess(key(path)) : Optional.empty());
+        excess.ifPresent(reason -> PlainText.send(400, reason + "\n", response, callback));
+        return excess.isPresent();
+    }
+
+    // Asking the members can take seconds, which must not delay the pages of keys.
+    private void prepare(String path) {
+        if (path.equals("/")) {
+            overview.now();
+        }
+    }
+
     private ConsolePage page(String path, PageFields query, Visitor visitor) {
         if (path.equals("/")) {
-            ClusterPart cluster = overview.now();
+            ClusterPart cluster = overview.latest();
             String title = cluster.headline() + " – Muster";
             return new ConsolePage(
                     200, assets, title, cluster.headline() + ".", "/", visitor, cluster, null, null, null, null);
@@ -197,9 +186,14 @@ public final class Console implements AutoCloseable {
             }
 
             @Override
+            public void prepare() {
+                Console.this.prepare(path);
+            }
+
+            @Override
             public Optional<PageUpdate> now() {
                 ConsolePage page = page(path, query, visitor);
-                return Optional.of(new PageUpdate(page.title(), page.announcement(), changing.execute(page)));
+                return Optional.of(new PageUpdate(page.title(), page.announcement(), changing, page));
             }
 
             @Override
@@ -209,9 +203,14 @@ public final class Console implements AutoCloseable {
         };
     }
 
-    private void show(ConsolePage page, Response response, Callback callback) {
-        Template template = page.entry() == null ? whole : still;
-        HtmlResponse.answer(page.status(), template.execute(page), response, callback);
+    private Page framed(ConsolePage page) {
+        return new Page(page.status(), page.entry() == null ? whole : still, page);
+    }
+
+    // A live update keeps an open form with its error, but would replace an error without a form.
+    private Page again(Key key, PageFields form, Visitor visitor, FormAnswer.Refused refused) {
+        ConsolePage page = keys.again(key, form, visitor, refused);
+        return new Page(page.status(), page.refused() == null ? whole : still, page);
     }
 
     private static void moveOn(String address, Response response, Callback callback) {
@@ -219,16 +218,6 @@ public final class Console implements AutoCloseable {
         response.getHeaders().put(HttpHeader.LOCATION, address);
         response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
         response.write(true, null, callback);
-    }
-
-    private static void later(Request request, Response response, Callback callback, Runnable task) {
-        Thread.ofVirtual().name("page").start(() -> {
-            try {
-                task.run();
-            } catch (RuntimeException e) {
-                Response.writeError(request, response, callback, e);
-            }
-        });
     }
 
     private static boolean isKey(@Nullable String path) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// @param next where the list goes on; null at its end
 /// @param form null when the visitor may not write here
 /// @param removable whether it is empty, so that the visitor may delete it
-/// @param changes null when the visitor may not see all below
+/// @param changes null for a search
 record DirectoryPart(
         String name,
         List<KeyLink> way,
@@ -33,8 +33,8 @@ record DirectoryPart(
     /// A search, and what it did.
     record Search(String text, String result) {}
 
-    /// @param changes null when the visitor may not see all below
-    static DirectoryPart of(Survey survey, Key key, PageFields query, boolean mayWrite, @Nullable ChangeList changes) {
+    static DirectoryPart of(Survey survey, Key key, PageFields query, Visitor visitor, ChangeList changes) {
+        boolean mayWrite = visitor.mayWriteIn(key);
         String address = KeyLink.address(key);
         Survey.Listing listing = survey.list(key, query.asWritten("after"), ROWS_MAX);
         KeyLink next = listing.next().isEmpty()
@@ -46,14 +46,14 @@ record DirectoryPart(
                 address,
                 null,
                 KeyRow.count(listing.size(), "key"),
-                rows(listing.rows(), key),
+                rows(listing.rows(), key, visitor),
                 next,
                 mayWrite ? KeyForm.in(key) : null,
                 mayWrite && !key.isRoot() && listing.size() == 0,
                 changes);
     }
 
-    static DirectoryPart found(Survey survey, Key key, String text, PageFields query) {
+    static DirectoryPart found(Survey survey, Key key, String text, PageFields query, Visitor visitor) {
         String address = KeyLink.address(key);
         Optional<Key> after = Optional.of(query.asWritten("after"))
                 .filter(name -> !name.isEmpty())
@@ -77,15 +77,15 @@ record DirectoryPart(
                                 findings.rows().size(),
                                 findings.looked())),
                 "",
-                rows(findings.rows(), key),
+                rows(findings.rows(), key, visitor),
                 next,
                 null,
                 false,
                 null);
     }
 
-    private static List<KeyRow> rows(List<Survey.Row> rows, Key key) {
-        return rows.stream().map(row -> KeyRow.of(row, key)).toList();
+    private static List<KeyRow> rows(List<Survey.Row> rows, Key key, Visitor visitor) {
+        return rows.stream().map(row -> KeyRow.of(row, key, visitor)).toList();
     }
 
     boolean isEmpty() {

@@ -9,6 +9,7 @@ import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.server.web.Limit;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Writes what a form asks for. Every change names the state that its visitor has seen, so that nobody replaces what
@@ -30,6 +31,10 @@ record FormWrites(Keyspace keyspace, Limit pending) {
             }
             key = page.child(form.asWritten("name"));
         }
+        Optional<String> excess = KeyLink.excess(key);
+        if (excess.isPresent()) {
+            return refused(400, excess.get());
+        }
         if (!visitor.mayWrite(key)) {
             return refused(403, "You do not have write permission for " + KeyLink.shown(key.path()) + ".");
         }
@@ -41,6 +46,9 @@ record FormWrites(Keyspace keyspace, Limit pending) {
         KeyCommand command = command(action, key, form, ttl.isEmpty() ? null : Duration.ofSeconds(Long.parseLong(ttl)));
         if (command == null) {
             return refused(400, "“" + action + "” is not a supported form action.");
+        }
+        if (!isRemoval(command) && !form.values().containsKey("value")) {
+            return refused(400, "The value is missing or not URL-encoded. Nothing was saved.");
         }
         if (!pending.enter()) {
             return refused(503, "This member has too many pending writes. Try again.");
@@ -58,8 +66,7 @@ record FormWrites(Keyspace keyspace, Limit pending) {
     private static @Nullable KeyCommand command(String action, Key key, PageFields form, @Nullable Duration ttl) {
         String sent = form.asWritten("value").replace("\r\n", "\n");
         String value = form.get("crlf").isEmpty() ? sent : sent.replace("\n", "\r\n");
-        String seen = form.get("index");
-        long index = seen.matches("[0-9]{1,19}") ? Long.parseUnsignedLong(seen) : 0;
+        long index = form.index("index");
         return switch (action) {
             case "create" -> new Command.Create(key, false, value, ttl);
             case "save" ->

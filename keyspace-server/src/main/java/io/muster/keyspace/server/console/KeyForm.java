@@ -2,6 +2,7 @@ package io.muster.keyspace.server.console;
 
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.keyspace.wire.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /// The form for a value.
@@ -22,6 +23,9 @@ record KeyForm(
         boolean crlf,
         boolean open,
         String error) {
+    /// The longest value that a page shows in full. A form never holds part of a value, which a save would store.
+    static final int VALUE_CHARS_MAX = 100_000;
+
     private static final int ROWS_LEAST = 3;
     private static final int ROWS_MAX = 24;
 
@@ -50,9 +54,13 @@ record KeyForm(
         return new KeyForm(KeyLink.address(directory), true, "0", "", "", "", false, false, "");
     }
 
-    /// This form as it was sent, if it was refused.
+    /// This form as it was sent, if it was refused; null if it cannot hold what was sent.
     static @Nullable KeyForm again(@Nullable KeyForm form, PageFields sent, FormAnswer.@Nullable Refused refused) {
-        return form == null || refused == null ? form : form.refilled(sent, refused.reason());
+        if (form == null || refused == null) {
+            return form;
+        }
+        // Browsers send each line break as two characters.
+        return sent.asWritten("value").length() > 2 * VALUE_CHARS_MAX ? null : form.refilled(sent, refused.reason());
     }
 
     private KeyForm refilled(PageFields sent, String why) {
@@ -74,8 +82,13 @@ record KeyForm(
 
     /// Whether a browser sends a value back as it got it.
     static boolean carries(String value) {
+        if (value.length() > VALUE_CHARS_MAX) {
+            return false;
+        }
         String lines = value.replace("\r\n", "");
         boolean isMixed = lines.contains("\r") || (lines.contains("\n") && lines.length() < value.length());
-        return !isMixed && value.indexOf('\0') < 0 && KeyLink.shown(value).equals(value);
+        return !isMixed
+                && value.indexOf('\0') < 0
+                && Utf8.withoutLoneSurrogates(value).equals(value);
     }
 }

@@ -27,31 +27,45 @@ record KeyPages(MemberView member, Assets assets) {
         Survey survey = member.survey();
         Optional<Survey.Row> found = survey.find(key);
         boolean isDirectory = found.isPresent() && found.get().node().dir();
-        boolean mayWrite = isDirectory ? visitor.mayWriteIn(key) : visitor.mayWrite(key);
-        String search = fields.get("search");
+        String search = refused == null ? fields.get("search") : "";
         if (isDirectory && !search.isEmpty() && visitor.mayRead(key, true)) {
-            return of(200, key, visitor, DirectoryPart.found(survey, key, search, fields), null, null, "");
+            return of(200, key, visitor, DirectoryPart.found(survey, key, search, fields, visitor), null, null, "");
         }
         // A deleted or replaced directory still has the history of its children. A parent's deletion shows no value.
         List<Event> events = survey.changes(key).stream()
                 .filter(event -> key.isAtOrBelow(event.node().key())
                         || visitor.mayRead(event.node().key(), false))
                 .toList();
-        ChangeList changes = ChangeList.of(events, key, fields.get("changes").equals("all"));
+        ChangeList changes = ChangeList.of(events, key, fields);
         String latest = changes.isEmpty()
                 ? ""
                 : changes.rows().getFirst().link().name() + " was "
                         + changes.rows().getFirst().what();
         int status = refused == null ? 200 : refused.status();
         if (isDirectory) {
-            DirectoryPart part = DirectoryPart.of(survey, key, fields, mayWrite, changes);
+            DirectoryPart part = DirectoryPart.of(survey, key, fields, visitor, changes);
             part = part.with(KeyForm.again(part.form(), fields, refused));
-            return of(status, key, visitor, part, null, null, latest);
+            return refused != null && part.form() == null
+                    ? notSaved(key, visitor, refused)
+                    : of(status, key, visitor, part, null, null, latest);
         }
+        boolean mayWrite = visitor.mayWrite(key);
         KeyPart part = found.map(row -> KeyPart.of(row.node(), mayWrite, changes))
                 .orElseGet(() -> KeyPart.missing(key, mayWrite, changes));
         part = refused == null ? part : part.after(fields, refused);
+        if (refused != null && part.form() == null && part.kept().isEmpty()) {
+            return notSaved(key, visitor, refused);
+        }
         return of(found.isEmpty() && refused == null ? 404 : status, key, visitor, null, part, null, latest);
+    }
+
+    /// The page for a refused form that cannot be shown again.
+    private ConsolePage notSaved(Key key, Visitor visitor, FormAnswer.Refused refused) {
+        RefusedPart part = new RefusedPart(
+                "Cannot change " + KeyLink.shown(key.path()),
+                refused.reason() + " Use the browser’s Back button to return to the form.",
+                List.of());
+        return of(refused.status(), key, visitor, null, null, part, "");
     }
 
     private ConsolePage of(

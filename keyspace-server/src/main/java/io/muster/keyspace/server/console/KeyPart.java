@@ -2,6 +2,7 @@ package io.muster.keyspace.server.console;
 
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.keyspace.server.page.Excerpt;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,6 @@ record KeyPart(
         String hint,
         String kept,
         ChangeList changes) {
-    private static final int SHOWN_MAX = 100_000;
     private static final String NOTHING = "";
 
     /// @param cut how much is left out; empty when nothing is
@@ -36,11 +36,12 @@ record KeyPart(
             @Nullable Expiry expiry) {
         static Held of(Node node) {
             String value = node.value() == null ? "" : node.value();
-            int more = value.length() - SHOWN_MAX;
+            int more = value.length() - KeyForm.VALUE_CHARS_MAX;
+            String text = Excerpt.of(value, KeyForm.VALUE_CHARS_MAX);
             return new Held(
-                    KeyLink.begin(value, SHOWN_MAX),
+                    text,
                     more > 0 ? String.format(Locale.ROOT, "%,d", more) : "",
-                    more > 0 ? List.of() : ValueFormat.of(KeyLink.shown(value)),
+                    more > 0 ? List.of() : ValueFormat.of(text),
                     Long.toUnsignedString(node.createdIndex()),
                     Long.toUnsignedString(node.modifiedIndex()),
                     Expiry.of(node));
@@ -50,7 +51,7 @@ record KeyPart(
     static KeyPart of(Node node, boolean mayWrite, ChangeList changes) {
         Key key = node.key();
         String value = node.value() == null ? "" : node.value();
-        boolean fits = value.length() <= SHOWN_MAX && KeyForm.carries(value);
+        boolean fits = KeyForm.carries(value);
         return new KeyPart(
                 KeyLink.to(key).name(),
                 KeyLink.wayTo(key),

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.console;
 
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.keyspace.server.page.Excerpt;
 import io.muster.keyspace.store.Survey;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// A key in a list.
 ///
 /// @param id the HTML element's
-/// @param note how many keys a directory has
+/// @param note how many keys a directory has; empty if the visitor may not list it
 /// @param excerpt the beginning of a value
 record KeyRow(
         String id,
@@ -21,7 +22,7 @@ record KeyRow(
     private static final int EXCERPT_MAX = 100;
 
     /// @param listed the directory whose list this is in; the name begins there
-    static KeyRow of(Survey.Row row, Key listed) {
+    static KeyRow of(Survey.Row row, Key listed, Visitor visitor) {
         Node node = row.node();
         Key key = node.key();
         String address = KeyLink.address(key);
@@ -30,7 +31,7 @@ record KeyRow(
                 "key" + address.substring(KeyLink.PREFIX.length()),
                 new KeyLink(KeyLink.shown(key.path().substring(start)), address),
                 node.dir(),
-                count(row.size(), "key"),
+                node.dir() && visitor.mayRead(key, false) ? count(row.size(), "key") : "",
                 node.value() == null ? "" : excerpt(node.value()),
                 Expiry.of(node));
     }
@@ -41,6 +42,6 @@ record KeyRow(
 
     /// The beginning of a value, on one line.
     static String excerpt(String value) {
-        return KeyLink.begin(value, EXCERPT_MAX).replaceAll("\\s+", " ").strip();
+        return Excerpt.of(value, EXCERPT_MAX).replaceAll("\\s+", " ").strip();
     }
 }

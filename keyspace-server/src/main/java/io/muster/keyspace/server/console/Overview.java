@@ -17,7 +17,7 @@ final class Overview {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final MemberView member;
-    private @Nullable ClusterPart last;
+    private volatile @Nullable ClusterPart last;
     private long asked;
 
     Overview(MemberView member) {
@@ -31,6 +31,12 @@ final class Overview {
             asked = System.nanoTime();
         }
         return last;
+    }
+
+    /// The result of the last call of [#now], without waiting.
+    ClusterPart latest() {
+        ClusterPart known = last;
+        return known == null ? now() : known;
     }
 
     private ClusterPart ask() {

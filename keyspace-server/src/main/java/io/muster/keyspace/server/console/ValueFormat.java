@@ -4,18 +4,28 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
 import java.io.IOException;
-import java.io.StringWriter;
+import java.io.Writer;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Another way to read a value that is JSON.
 record ValueFormat(String id, String name, String text) {
-    private static final JsonFactory JSON = new JsonFactory();
+    // Indentation makes a copy many times as long as its value.
+    private static final int CHARS_MAX = 200_000;
+    private static final int LEVELS_MAX = 100;
+
+    // Canonical field names would stay in the factory after the page is sent.
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(LEVELS_MAX).build())
+            .build();
     private static final YAMLFactory YAML = YAMLFactory.builder()
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
@@ -23,7 +33,7 @@ record ValueFormat(String id, String name, String text) {
             .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
             .build();
 
-    /// None unless the value is a JSON object or list.
+    /// None unless the value is one JSON object or list. A format that exceeds a limit is left out.
     static List<ValueFormat> of(String value) {
         String text = value.strip();
         if (!text.startsWith("{") && !text.startsWith("[")) {
@@ -36,7 +46,7 @@ record ValueFormat(String id, String name, String text) {
     }
 
     private static Optional<ValueFormat> written(String text, JsonFactory format, String id, String name) {
-        StringWriter out = new StringWriter();
+        Bounded out = new Bounded();
         try (JsonParser in = JSON.createParser(text);
                 JsonGenerator generator = format.createGenerator(out)) {
             if (format == JSON) {
@@ -49,10 +59,31 @@ record ValueFormat(String id, String name, String text) {
                 } else {
                     generator.copyCurrentEvent(in);
                 }
+                if (in.getParsingContext().inRoot() && in.nextToken() != null) {
+                    throw new IOException("more than one JSON value");
+                }
             }
         } catch (IOException e) {
             return Optional.empty();
         }
-        return Optional.of(new ValueFormat(id, name, out.toString().strip()));
+        return Optional.of(new ValueFormat(id, name, out.text.toString().strip()));
+    }
+
+    private static final class Bounded extends Writer {
+        private final StringBuilder text = new StringBuilder();
+
+        @Override
+        public void write(char[] chars, int offset, int length) throws IOException {
+            if (text.length() + length > CHARS_MAX) {
+                throw new IOException("longer than " + CHARS_MAX + " characters");
+            }
+            text.append(chars, offset, length);
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
     }
 }

@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param member the member of the directory, as far as its cluster knows it
 /// @param image the state after the whole log, because a member notes late what was committed
-/// @param v3Requests the number of requests to the v3 API in the log, whose keys are elsewhere
-public record EtcdContent(MemberInfo member, StoreImage image, long v3Requests) {
+public record EtcdContent(MemberInfo member, StoreImage image, EtcdOrigin origin) {
     /// Reads a directory without changing it; empty when no original etcd has written it.
     ///
     /// @param walDir the directory of the log; null for a place below `dataDir`. Etcd 0.4 has no other place
@@ -22,6 +21,7 @@ public record EtcdContent(MemberInfo member, StoreImage image, long v3Requests) 
     public static Optional<EtcdContent> read(Path dataDir, @Nullable Path walDir) throws IOException {
         Optional<EtcdDirectory> directory = EtcdDirectory.find(dataDir, walDir, false);
         if (directory.isPresent()) {
+            directory.get().checkLogIsIn(walDir);
             return Optional.of(of(directory.get()));
         }
         Optional<V04Directory> first = V04Directory.find(dataDir);
@@ -36,7 +36,7 @@ public record EtcdContent(MemberInfo member, StoreImage image, long v3Requests) 
         StoreImage image = state.image();
         long id = state.log().memberId();
         MemberInfo member = image.members().member(id).orElseGet(() -> unknown(id));
-        return new EtcdContent(member, image, state.replay().v3Requests());
+        return new EtcdContent(member, image, EtcdOrigin.of(directory, state));
     }
 
     private static EtcdContent of(V04Directory directory) throws IOException {
@@ -48,7 +48,7 @@ public record EtcdContent(MemberInfo member, StoreImage image, long v3Requests) 
                 .findFirst()
                 .map(V04Registration::member)
                 .orElseGet(() -> unknown(0));
-        return new EtcdContent(member, state.latest(), 0);
+        return new EtcdContent(member, state.latest(), EtcdOrigin.V04);
     }
 
     private static MemberInfo unknown(long id) {

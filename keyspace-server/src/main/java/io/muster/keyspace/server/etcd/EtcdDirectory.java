@@ -6,7 +6,6 @@ import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param logs the log files in their order; other files beside them do not count
 /// @param snapshots the snapshot files, the newest first
-record EtcdDirectory(List<Path> logs, List<Path> snapshots) {
+/// @param snap the directory of the snapshots and of the v3 store
+record EtcdDirectory(List<Path> logs, List<Path> snapshots, Path snap) {
     private static final Pattern LOG = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.wal");
     private static final Pattern SNAPSHOT = Pattern.compile("[0-9a-f]{16}-[0-9a-f]{16}\\.snap");
 
@@ -28,17 +28,10 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots) {
     /// @param isTakenOver whether the files are no longer needed, so that some may be gone
     /// @throws UnusableDataDir when there are some, but not all
     static Optional<EtcdDirectory> find(Path dataDir, @Nullable Path walDir, boolean isTakenOver) throws IOException {
-        checkReadable(dataDir);
-        checkReadable(dataDir.resolve("member"));
-        Path member = Files.isDirectory(dataDir.resolve("member")) ? dataDir.resolve("member") : dataDir;
-        List<Path> logs = new ArrayList<>();
-        if (walDir != null) {
-            logs.addAll(files(walDir, LOG));
-        }
-        if (logs.isEmpty()) {
-            logs.addAll(files(member.resolve("wal"), LOG));
-        }
-        List<Path> snapshots = files(member.resolve("snap"), SNAPSHOT);
+        EtcdDirectory directory = list(dataDir, walDir);
+        List<Path> logs = directory.logs;
+        List<Path> snapshots = directory.snapshots;
+        Path member = member(dataDir);
         if (logs.isEmpty() && (isTakenOver || (snapshots.isEmpty() && !Files.exists(member.resolve("snap/db"))))) {
             return Optional.empty();
         }
@@ -47,11 +40,41 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots) {
                     + dataDir.toAbsolutePath().normalize().getParent());
         }
         if (logs.isEmpty()) {
+            String v3 = V3Summary.ofFile(member.resolve("snap/db"))
+                    .filter(summary -> !summary.isEmpty())
+                    .map(summary -> ". Its v3 store holds " + summary.text())
+                    .orElse("");
             throw new UnusableDataDir(
                     "data directory " + dataDir + " was written by another etcd, but its log is not in "
-                            + member.resolve("wal") + "; name the directory of the log with --wal-dir");
+                            + member.resolve("wal") + "; name the directory of the log with --wal-dir" + v3);
         }
-        return Optional.of(new EtcdDirectory(logs, snapshots.reversed()));
+        return Optional.of(directory);
+    }
+
+    /// The files that exist, however few.
+    static EtcdDirectory list(Path dataDir, @Nullable Path walDir) throws IOException {
+        checkReadable(dataDir);
+        checkReadable(dataDir.resolve("member"));
+        Path snap = member(dataDir).resolve("snap");
+        List<Path> logs = walDir == null ? List.of() : files(walDir, LOG);
+        return new EtcdDirectory(
+                logs.isEmpty() ? files(member(dataDir).resolve("wal"), LOG) : logs,
+                files(snap, SNAPSHOT).reversed(),
+                snap);
+    }
+
+    /// The Raft index of the newest snapshot; 0 when there is none.
+    long snapshotIndex() {
+        return snapshots.isEmpty() ? 0 : index(snapshots.getFirst());
+    }
+
+    /// Fails when `walDir` is given and the log is not there.
+    void checkLogIsIn(@Nullable Path walDir) {
+        if (walDir != null && !walDir.equals(logs.getFirst().getParent())) {
+            throw new UnusableDataDir(
+                    "the log of this etcd is in " + logs.getFirst().getParent() + ", and --wal-dir " + walDir
+                            + " has none; omit --wal-dir, or name the directory that etcd uses");
+        }
     }
 
     /// The log files that an entry and all later ones are in.
@@ -59,8 +82,7 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots) {
     /// @throws Damage when the first ones are missing
     List<Path> logsFrom(long raftIndex) throws Damage {
         for (int i = logs.size() - 1; i >= 0; i--) {
-            String name = logs.get(i).getFileName().toString();
-            if (Long.parseUnsignedLong(name.substring(17, 33), 16) <= raftIndex) {
+            if (index(logs.get(i)) <= raftIndex) {
                 return logs.subList(i, logs.size());
             }
         }
@@ -77,6 +99,14 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots) {
             }
         }
         return false;
+    }
+
+    private static Path member(Path dataDir) {
+        return Files.isDirectory(dataDir.resolve("member")) ? dataDir.resolve("member") : dataDir;
+    }
+
+    private static long index(Path file) {
+        return Long.parseUnsignedLong(file.getFileName().toString().substring(17, 33), 16);
     }
 
     // What cannot be read looks as if it was not there.

@@ -26,6 +26,21 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
     /// @param isGrowing whether an etcd still writes them
     /// @throws IOException naming a file that is damaged or cannot be read
     static EtcdState read(EtcdDirectory directory, Instant now, boolean isGrowing) throws IOException {
+        try {
+            return readV2(directory, now, isGrowing);
+        } catch (Damage e) {
+            V3Summary v3 = V3Store.summarize(directory, V3Store.UNKNOWN);
+            if (v3.version() < 306) {
+                throw e;
+            }
+            throw new IOException(
+                    directory.snap() + " was written by etcd 3.6 or later, which have no v2 API, and holds "
+                            + v3.text(),
+                    e);
+        }
+    }
+
+    private static EtcdState readV2(EtcdDirectory directory, Instant now, boolean isGrowing) throws IOException {
         for (Path file : directory.snapshots()) {
             EtcdSnapshot snapshot;
             try {
@@ -61,6 +76,18 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
     void readOn(EtcdDirectory directory, Instant now, boolean isGrowing) throws IOException {
         replay.setTime(now);
         reader.readOn(directory.logs(), isGrowing);
+    }
+
+    /// The Raft index of the last request to the v3 API after the snapshot, committed or not; 0 when there is none.
+    long lastV3Request() throws IOException {
+        for (EtcdEntry entry : log.uncommitted().reversed()) {
+            if (entry.type() == EtcdEntry.REQUEST
+                    && !entry.data().isEmpty()
+                    && EtcdRequest.parse(entry.data()).isEmpty()) {
+                return entry.index();
+            }
+        }
+        return replay.lastV3Request();
     }
 
     /// Where the log ends.

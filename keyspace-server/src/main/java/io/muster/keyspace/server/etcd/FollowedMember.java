@@ -51,6 +51,7 @@ public final class FollowedMember {
         }
         EtcdDirectory directory = EtcdDirectory.find(dataDir, walDir, false)
                 .orElseThrow(() -> new UnusableDataDir(dataDir + " has no data of etcd 2 or 3"));
+        directory.checkLogIsIn(walDir);
         checkUser(directory);
         if (!directory.isInUse()) {
             throw new UnusableDataDir("no etcd runs on " + dataDir + ", so there is nothing to follow; start this"
@@ -95,6 +96,13 @@ public final class FollowedMember {
         return ahead.image();
     }
 
+    /// The member's version and v3 data at present.
+    public EtcdOrigin origin() throws IOException {
+        return TakenOverDir.source(data.dataDir()).isPresent()
+                ? EtcdOrigin.of(data).orElseThrow()
+                : EtcdOrigin.of(directory(data), state);
+    }
+
     /// Begins to remember every state of the keys, for [#recall].
     public void remember() {
         remembered = state.replay().fork();
@@ -127,7 +135,7 @@ public final class FollowedMember {
     /// @throws UnusableDataDir when its state cannot be taken over; nothing is then written
     public boolean takeOver() throws IOException {
         try {
-            new Takeover(data.dataDir(), state).write(data, "default", false);
+            new Takeover(data.dataDir(), directory(data), state).write(data, "default", false);
             return true;
         } catch (UnusableDataDir e) {
             if (!isRunning()) {

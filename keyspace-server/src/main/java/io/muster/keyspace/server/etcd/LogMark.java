@@ -20,9 +20,9 @@ final class LogMark {
         return "log=%s\nend=%d\nnext=%s\n".formatted(end.file().getFileName(), end.offset(), next(end));
     }
 
+    /// @param last the newest log file
     /// @throws UnusableDataDir when the log has changed since the text was saved
-    static void check(Path dataDir, String saved, EtcdDirectory directory) throws IOException {
-        Path last = directory.logs().getLast();
+    static void check(Path dataDir, String saved, Path last) throws IOException {
         String[] lines = saved.split("\n", -1);
         boolean same = lines.length > 1
                 && lines[0].equals("log=" + last.getFileName())

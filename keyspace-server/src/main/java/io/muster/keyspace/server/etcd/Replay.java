@@ -26,7 +26,7 @@ final class Replay {
     private final SystemKeys system;
     private final EtcdGroup group;
     private Instant now;
-    private long v3Requests;
+    private long lastV3Request;
 
     /// @param now the time as of which requests are carried out, because the log does not have their time. It
     ///     only shows in the time to live that past events tell, as after a restart of the original
@@ -87,9 +87,9 @@ final class Replay {
         return system.version();
     }
 
-    /// The number of requests to the v3 API so far, which the v2 keyspace does not know.
-    long v3Requests() {
-        return v3Requests;
+    /// The Raft index of the last request to the v3 API so far; 0 when there was none.
+    long lastV3Request() {
+        return lastV3Request;
     }
 
     private List<Command> perform(EtcdEntry entry, boolean isToKeep) throws IOException {
@@ -114,7 +114,7 @@ final class Replay {
         }
         Optional<EtcdRequest> request = EtcdRequest.parse(entry.data());
         if (request.isEmpty()) {
-            v3Requests++;
+            lastV3Request = entry.index();
             return List.of();
         }
         return commands(request.get(), isToKeep);

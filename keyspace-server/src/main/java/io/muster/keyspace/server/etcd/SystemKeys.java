@@ -101,7 +101,12 @@ final class SystemKeys {
 
     /// The version of the cluster, as 304 for etcd 3.4; 200 when it is too old to say.
     int version() {
-        Matcher version = VERSION.matcher(text(Key.of("/0/version")));
+        return version(text(Key.of("/0/version")));
+    }
+
+    /// The same for a text such as `3.4.0`.
+    static int version(String text) {
+        Matcher version = VERSION.matcher(text);
         return version.matches() ? 100 * Integer.parseInt(version.group(1)) + Integer.parseInt(version.group(2)) : 200;
     }
 

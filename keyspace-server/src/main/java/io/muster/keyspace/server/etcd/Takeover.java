@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,10 +41,11 @@ public final class Takeover {
     private final Path dataDir;
     private final EtcdState state;
     private final StoreImage image;
+    private final EtcdOrigin origin;
     private final List<LogRecord.Entry> rest = new ArrayList<>();
 
     /// @param state all of the log; it is of no more use afterwards
-    Takeover(Path dataDir, EtcdState state) throws IOException {
+    Takeover(Path dataDir, EtcdDirectory directory, EtcdState state) throws IOException {
         this.dataDir = dataDir;
         this.state = state;
         this.image = state.image();
@@ -52,6 +54,7 @@ public final class Takeover {
             Operation operation = commands.isEmpty() ? Operation.NewTerm.INSTANCE : Operation.Batch.of(0, 0, commands);
             rest.add(new LogRecord.Entry(entry.index(), entry.term(), operation.encoded()));
         }
+        this.origin = EtcdOrigin.of(directory, state);
     }
 
     /// Takes over a data directory if another etcd has written it. Does nothing to any other directory, and to one
@@ -59,30 +62,100 @@ public final class Takeover {
     ///
     /// @param name the name of this member
     /// @param forceNewCluster whether the member will go on alone
+    /// @param guard gets the etcd that wrote the directory, now or at an earlier takeover, and may refuse the start
     /// @return the state that was written; empty when there was nothing to take over
     /// @throws UnusableDataDir when that is impossible, with a line for the user; nothing has then changed
-    public static Optional<WrittenState> prepare(DataSettings data, String name, boolean forceNewCluster) {
+    public static Optional<WrittenState> prepare(
+            DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
         Path dataDir = data.dataDir();
-        try {
-            Optional<String> origin = TakenOverDir.origin(dataDir);
-            if (origin.isEmpty() && DataDir.isOurs(dataDir)) {
-                return Optional.empty();
-            }
-            Optional<EtcdDirectory> found = EtcdDirectory.find(dataDir, data.walDir(), origin.isPresent());
-            if (found.isEmpty()) {
-                return Optional.empty();
-            }
-            EtcdDirectory directory = found.get();
-            if (directory.isInUse()) {
+        return explained(dataDir, () -> {
+            Optional<EtcdDirectory> found = find(data);
+            if (found.isPresent() && found.get().isInUse()) {
                 throw inUse(dataDir);
             }
-            if (origin.isPresent()) {
-                LogMark.check(dataDir, origin.get(), directory);
+            if (isDone(data, found)) {
+                Optional<EtcdOrigin> origin = EtcdOrigin.of(data);
+                if (origin.isPresent() && TakenOverDir.source(dataDir).isEmpty()) {
+                    saveLate(dataDir, origin.get());
+                }
+                origin.ifPresent(guard);
+                return Optional.empty();
+            }
+            if (found.isEmpty()) {
+                // a backup has the origin of the directory that it was made from
+                EtcdOrigin.saved(dataDir).ifPresent(guard);
                 return Optional.empty();
             }
             LOG.info("data directory {} was written by another etcd; reading it", dataDir);
-            Takeover takeover = new Takeover(dataDir, EtcdState.read(directory, Instant.now(), false));
+            Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), false));
+            takeover.identity(name, forceNewCluster);
+            guard.accept(takeover.origin);
             return Optional.of(takeover.write(data, name, forceNewCluster));
+        });
+    }
+
+    /// The member that a takeover would create, and a description of that step.
+    public record Preview(MemberIdentity identity, String action) {}
+
+    /// What [#prepare] would do, without writing or locking anything. etcd may be running.
+    ///
+    /// @return empty when there is nothing to take over
+    /// @throws UnusableDataDir when it would fail
+    public static Optional<Preview> preview(
+            DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
+        Path dataDir = data.dataDir();
+        return explained(dataDir, () -> {
+            Optional<EtcdDirectory> found = find(data);
+            if (isDone(data, found) || found.isEmpty()) {
+                EtcdOrigin.of(data).ifPresent(guard);
+                return Optional.empty();
+            }
+            TakenOverDir.checkIsFree(dataDir, data.walDir());
+            Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), true));
+            MemberIdentity identity = takeover.identity(name, forceNewCluster);
+            guard.accept(takeover.origin);
+            return Optional.of(new Preview(
+                    identity,
+                    "take over member %x of etcd %s, with %d v2 keys"
+                            .formatted(
+                                    identity.memberId(),
+                                    takeover.origin.versionText(),
+                                    takeover.state.image().root().size())));
+        });
+    }
+
+    // A full disk must not keep the member from starting.
+    private static void saveLate(Path dataDir, EtcdOrigin origin) {
+        try {
+            origin.save(dataDir);
+        } catch (IOException e) {
+            LOG.warn("cannot save which etcd wrote {}: {}", dataDir, Reason.of(e));
+        }
+    }
+
+    private static Optional<EtcdDirectory> find(DataSettings data) throws IOException {
+        boolean isTakenOver = TakenOverDir.origin(data.dataDir()).isPresent();
+        return !isTakenOver && DataDir.isOurs(data.dataDir())
+                ? Optional.empty()
+                : EtcdDirectory.find(data.dataDir(), data.walDir(), isTakenOver);
+    }
+
+    // Also fails when etcd has written since.
+    private static boolean isDone(DataSettings data, Optional<EtcdDirectory> found) throws IOException {
+        Optional<String> mark = TakenOverDir.origin(data.dataDir());
+        if (mark.isPresent() && found.isPresent()) {
+            LogMark.check(data.dataDir(), mark.get(), found.get().logs().getLast());
+        }
+        return mark.isPresent();
+    }
+
+    private interface Step<T> {
+        T run() throws IOException;
+    }
+
+    private static <T> T explained(Path dataDir, Step<T> step) {
+        try {
+            return step.run();
         } catch (AccessDeniedException e) {
             throw refused(dataDir, Reason.of(e) + "; start this server as the user of the old etcd", e);
         } catch (IOException | UncheckedIOException e) {
@@ -92,17 +165,15 @@ public final class Takeover {
         }
     }
 
-    /// Writes our files.
-    ///
-    /// @return the state in them
-    /// @throws UnusableDataDir when that is impossible, also because the original runs again
-    WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
+    /// @throws UnusableDataDir when the member cannot be taken over
+    private MemberIdentity identity(String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
-        if (state.replay().version() >= 306) {
-            throw refused("it was written by etcd 3.6 or later, which have no v2 API");
+        if (origin.version() >= 306) {
+            throw refused("it was written by etcd 3.6 or later, which have no v2 API"
+                    + (origin.v3().isEmpty() ? "" : ", and holds " + origin.v3()));
         }
         ClusterMembers members = state.image().members();
-        SnapshotMeta.Group group = state.replay().group().asOf(log.committed());
+        List<Long> voters = state.replay().group().asOf(log.committed()).voters();
         List<MemberInfo> present = new ArrayList<>(members.present().values());
         if (members.removed().contains(log.memberId())) {
             throw refused("its member " + Long.toHexString(log.memberId()) + " was removed from the cluster");
@@ -112,17 +183,29 @@ public final class Takeover {
                 throw refused("its cluster does not know its member, as in a backup; start it once with"
                         + " --force-new-cluster");
             }
-            List<Long> alone = List.of(log.memberId());
-            group = new SnapshotMeta.Group(0, alone, alone);
+            voters = List.of(log.memberId());
             present = List.of(new MemberInfo(log.memberId(), name, noAddress(), List.of()));
         }
         if (log.committed() == 0) {
             throw refused("its member has not received anything from its cluster yet; remove the directory");
         }
-        MemberIdentity identity = new MemberIdentity(log.clusterId(), log.memberId(), present, group.voters(), true);
+        return new MemberIdentity(log.clusterId(), log.memberId(), present, voters, true);
+    }
+
+    /// Writes our files.
+    ///
+    /// @return the state in them
+    /// @throws UnusableDataDir when that is impossible, also because the original runs again
+    WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
+        EtcdLog log = state.log();
+        MemberIdentity identity = identity(name, forceNewCluster);
+        SnapshotMeta.Group group =
+                state.image().members().member(log.memberId()).isPresent()
+                        ? state.replay().group().asOf(log.committed())
+                        : new SnapshotMeta.Group(0, identity.founders(), identity.founders());
         SnapshotMeta meta = state.meta(group);
         LogRecord.Vote vote = new LogRecord.Vote(log.term(), log.votedFor());
-        TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), (to, walDir) -> {
+        TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), origin.toText(), (to, walDir) -> {
             StoredState.write(to, walDir, identity, meta, image, vote, rest);
             if (EtcdDirectory.find(dataDir, data.walDir(), false).orElseThrow().isInUse()) {
                 throw inUse(dataDir);
@@ -134,9 +217,6 @@ public final class Takeover {
                 dataDir,
                 state.image().root().size(),
                 state.image().index());
-        if (state.replay().v3Requests() > 0) {
-            LOG.warn("keys of the v3 API are no part of the v2 keyspace; those in {} stay with the old etcd", dataDir);
-        }
         return new WrittenState(meta, image);
     }
 

@@ -53,10 +53,7 @@ public final class V04Takeover {
             Optional<V04Directory> found = V04Directory.find(dataDir);
             // The old files may have been removed since.
             if (found.isPresent() && Files.exists(found.get().log())) {
-                LogMark.check(
-                        dataDir,
-                        origin.get(),
-                        new EtcdDirectory(List.of(found.get().log()), List.of()));
+                LogMark.check(dataDir, origin.get(), found.get().log());
             }
             return false;
         } catch (IOException e) {
@@ -88,22 +85,46 @@ public final class V04Takeover {
         }
     }
 
-    private WrittenState write(DataSettings data, String name, String mark) throws IOException {
+    /// What [#perform] would do, without writing anything.
+    ///
+    /// @throws UnusableDataDir when it would fail
+    public static Takeover.Preview preview(DataSettings data, String name) {
+        Path dataDir = data.dataDir();
+        try {
+            TakenOverDir.checkIsFree(dataDir, data.walDir());
+            V04Directory directory = V04Directory.find(dataDir).orElseThrow();
+            directory.checkIsWhole();
+            V04State state = V04State.read(directory, Instant.now());
+            return new Takeover.Preview(
+                    new V04Takeover(dataDir, state).identity(name),
+                    "take over machine " + name + " of etcd 0.4, with "
+                            + state.latest().root().size() + " keys");
+        } catch (IOException | UncheckedIOException e) {
+            throw new UnusableDataDir("cannot take over data directory " + dataDir + ": " + Reason.of(e), e);
+        }
+    }
+
+    private MemberIdentity identity(String name) throws IOException {
         MemberInfo self = self(name);
-        StoreImage image = state.image();
-        V04Log.End committed = state.committed();
-        if (committed.index() == 0) {
+        if (state.committed().index() == 0) {
             throw refused("its machine has not received anything from its cluster yet; remove the directory");
         }
-        List<Long> voters = List.copyOf(image.members().present().keySet());
+        List<Long> voters = List.copyOf(state.image().members().present().keySet());
         // The oldest machine is the same for all of them, even if some do not know the latest ones.
         long clusterId = MemberIds.cluster(List.of(machines.getFirst().member().id()));
-        MemberIdentity identity = new MemberIdentity(
+        return new MemberIdentity(
                 clusterId,
                 self.id(),
                 machines.stream().map(V04Registration::member).toList(),
                 voters,
                 true);
+    }
+
+    private WrittenState write(DataSettings data, String name, String mark) throws IOException {
+        MemberIdentity identity = identity(name);
+        List<Long> voters = identity.founders();
+        StoreImage image = state.image();
+        V04Log.End committed = state.committed();
         SnapshotMeta meta =
                 new SnapshotMeta(committed.index(), committed.term(), new SnapshotMeta.Group(0, voters, voters));
         LogRecord.Vote vote = new LogRecord.Vote(state.term(), 0);
@@ -111,6 +132,7 @@ public final class V04Takeover {
                 dataDir,
                 data.walDir(),
                 mark,
+                EtcdOrigin.V04.toText(),
                 (to, walDir) -> StoredState.write(to, walDir, identity, meta, image, vote, state.rest()));
         LOG.info(
                 "took over {} of etcd 0.4, with {} keys at index {}; its files stay as they were, so to go back, stop this"

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 /// member/checksums  of all files, until the first start from a restored backup
 /// member/condemned  the reason why no member may start from this directory
 /// member/lacking    present while the log lacks entries that the other members had
+/// member/starting   present until the first log file exists
+/// member/wal-dir    the directory of the log, if it is kept elsewhere
 /// member/wal/       the write-ahead log, unless it is kept elsewhere
 /// member/snap/      snapshots of the keyspace
 /// ```
@@ -46,20 +49,29 @@ public final class DataDir implements MemberFiles {
     private final Path path;
     private final Path member;
     private final MemberIdentity identity;
-    private final Path wal;
+    private final @Nullable Path walDir;
     private final FileChannel lock;
 
-    private DataDir(Path path, Path member, MemberIdentity identity, Path wal, FileChannel lock) {
+    private DataDir(Path path, Path member, MemberIdentity identity, @Nullable Path walDir, FileChannel lock) {
         this.path = path;
         this.member = member;
         this.identity = identity;
-        this.wal = wal;
+        this.walDir = walDir;
         this.lock = lock;
     }
 
     /// Whether the directory holds a Muster member, readable or not.
     public static boolean isOurs(Path dataDir) {
         return MemberDir.identity(TakenOverDir.home(dataDir)).isPresent();
+    }
+
+    /// Whether a `--wal-dir` holds the log of a Muster member.
+    public static boolean holdsLog(Path walDir) {
+        try {
+            return LogLocation.newestSegment(walDir, new FileDisk()).isPresent();
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot read " + Reason.of(walDir, e), e);
+        }
     }
 
     /// The identity of the member in the directory; empty when there is none yet. Changes nothing.
@@ -81,6 +93,51 @@ public final class DataDir implements MemberFiles {
         return Optional.empty();
     }
 
+    /// Fails where [#open] or [Storage#open] would, as far as that can be told without writing or locking anything.
+    ///
+    /// @param walDir the directory of the log; null for a place below `dataDir`
+    /// @throws UnusableDataDir with the reason
+    public static void check(Path dataDir, @Nullable Path walDir) {
+        Path home = TakenOverDir.home(dataDir);
+        Path log = home.equals(dataDir) ? walDir : TakenOverDir.log(walDir);
+        Path member = MemberDir.in(home);
+        try {
+            for (Path directory : List.of(home, member.resolve("snap"), log != null ? log : member.resolve("wal"))) {
+                // etcd's own files are only read
+                if (!directory.startsWith(member) || !MemberDir.isForeign(home)) {
+                    Directories.checkWritable(directory);
+                }
+            }
+            Path lock = home.resolve("lock");
+            if (Files.exists(lock) && !Files.isWritable(lock)) {
+                throw new AccessDeniedException(lock.toString());
+            }
+            checkMember(home, log, new FileDisk());
+            DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
+            if (isOurs(dataDir)) {
+                Path wal = log != null ? log : MemberDir.find(home, "wal");
+                new StorageCheck(inspect(dataDir).orElseThrow(), wal, MemberDir.find(home, "snap")).run();
+            }
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot use data directory " + dataDir + ": " + Reason.of(e), e);
+        }
+    }
+
+    /// Fails unless a new member with this identity could start on the log in `walDir`.
+    public static void checkLog(Path dataDir, Path walDir, MemberIdentity identity) throws IOException {
+        new StorageCheck(identity, walDir, MemberDir.in(dataDir).resolve("snap")).run();
+    }
+
+    private static void checkMember(Path home, @Nullable Path walDir, Disk disk) throws IOException {
+        Path condemned = MemberDir.find(home, CONDEMNED);
+        if (Files.exists(condemned)) {
+            throw condemned(home, Files.readString(condemned).strip());
+        }
+        if (MemberDir.identity(home).isPresent()) {
+            LogLocation.check(home, walDir, disk);
+        }
+    }
+
     /// Opens the directory for the member that `wanted` names, and creates it if necessary. An existing
     /// directory keeps its founding members and ignores those in `wanted`.
     ///
@@ -88,20 +145,22 @@ public final class DataDir implements MemberFiles {
     /// @throws UnusableDataDir when the directory belongs to another member or cluster, is in use, or cannot
     ///     be used
     public static DataDir open(Path dataDir, @Nullable Path walDir, MemberIdentity wanted) {
-        Path home = TakenOverDir.home(dataDir);
-        return home.equals(dataDir)
-                ? openHome(dataDir, walDir, wanted)
-                : openHome(home, TakenOverDir.log(walDir), wanted);
+        return open(dataDir, walDir, wanted, new FileDisk());
     }
 
-    private static DataDir openHome(Path dataDir, @Nullable Path walDir, MemberIdentity wanted) {
+    /// Like [#open(Path,Path,MemberIdentity)], for a member whose log is on `disk`.
+    public static DataDir open(Path dataDir, @Nullable Path walDir, MemberIdentity wanted, Disk disk) {
+        Path home = TakenOverDir.home(dataDir);
+        return home.equals(dataDir)
+                ? openHome(dataDir, walDir, wanted, disk)
+                : openHome(home, TakenOverDir.log(walDir), wanted, disk);
+    }
+
+    private static DataDir openHome(Path dataDir, @Nullable Path walDir, MemberIdentity wanted, Disk disk) {
         Optional<MemberIdentity> present = inspect(dataDir);
         present.ifPresent(found -> checkSame(dataDir, found, wanted));
         try {
-            Path condemned = MemberDir.find(dataDir, CONDEMNED);
-            if (Files.exists(condemned)) {
-                throw condemned(dataDir, Files.readString(condemned).strip());
-            }
+            checkMember(dataDir, walDir, disk);
             FilePermissions.makeDirectory(dataDir);
             FileChannel lock = lock(dataDir);
             try {
@@ -117,12 +176,15 @@ public final class DataDir implements MemberFiles {
                 FilePermissions.makeDirectoryWithin(member, member.resolve("snap"));
                 FilePermissions.warning(dataDir).ifPresent(LOG::warn);
                 DirectoryChecksums.check(member, wal);
+                if (present.isEmpty()) {
+                    LogLocation.markNew(member);
+                }
                 if (present.isEmpty() || (wasOutside && !member.equals(dataDir))) {
                     writeIdentity(member, present.orElse(wanted));
                 } else if (!present.get().members().equals(wanted.members())) {
                     LOG.info("data directory {} has its own list of members; the initial cluster is ignored", dataDir);
                 }
-                return new DataDir(dataDir, member, present.orElse(wanted), wal, lock);
+                return new DataDir(dataDir, member, present.orElse(wanted), walDir, lock);
             } catch (IOException | UnusableDataDir e) {
                 lock.close();
                 throw e;
@@ -176,8 +238,13 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
+    public void logOpened() throws IOException {
+        LogLocation.save(member, walDir);
+    }
+
+    @Override
     public Path wal() {
-        return wal;
+        return walDir != null ? walDir : member.resolve("wal");
     }
 
     @Override

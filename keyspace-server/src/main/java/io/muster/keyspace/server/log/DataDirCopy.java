@@ -29,6 +29,7 @@ public final class DataDirCopy {
     }
 
     private static void makeOfHome(Path dataDir, @Nullable Path walDir, Path to) throws IOException {
+        LogLocation.check(dataDir, walDir, new FileDisk());
         Path member = MemberDir.in(to);
         FilePermissions.makeDirectory(member);
         Path identity = member.resolve("identity");

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.log;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
@@ -9,6 +10,21 @@ import java.util.stream.Stream;
 /// Operations on whole directories.
 public final class Directories {
     private Directories() {}
+
+    /// Fails unless files can be created in the directory, after creating it if necessary.
+    public static void checkWritable(Path directory) throws IOException {
+        Path existing = directory.toAbsolutePath();
+        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        if (!Files.isDirectory(existing)) {
+            throw new IOException(existing + " is not a directory; move it away, or choose another path");
+        }
+        if (!Files.isWritable(existing) || !Files.isExecutable(existing)) {
+            throw new IOException(existing + " is not writable; run as the user "
+                    + Files.getOwner(existing).getName() + ", or change its permissions");
+        }
+    }
 
     /// Deletes a directory with its content, if it exists.
     public static void delete(Path directory) throws IOException {

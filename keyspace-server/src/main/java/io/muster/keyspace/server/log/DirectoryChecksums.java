@@ -1,7 +1,6 @@
 package io.muster.keyspace.server.log;
 
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
@@ -47,6 +46,14 @@ public final class DirectoryChecksums {
     ///
     /// @throws UnusableDataDir naming a file that has changed
     static void check(Path member, Path wal) throws IOException {
+        verify(member, wal);
+        if (Files.deleteIfExists(member.resolve(NAME))) {
+            DataDir.force(member);
+        }
+    }
+
+    /// Like [#check], but keeps the checksums.
+    static void verify(Path member, Path wal) throws IOException {
         Path sums = member.resolve(NAME);
         if (!Files.exists(sums)) {
             return;
@@ -66,10 +73,6 @@ public final class DirectoryChecksums {
                     .orElse(NAME);
             throw new UnusableDataDir("data directory " + member + " is damaged: " + spoilt
                     + " has changed since the directory was made; restore it from another backup");
-        }
-        Files.delete(sums);
-        try (FileChannel entries = FileChannel.open(member, READ)) {
-            entries.force(true);
         }
     }
 

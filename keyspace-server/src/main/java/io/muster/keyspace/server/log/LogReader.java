@@ -19,7 +19,7 @@ final class LogReader {
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final String SUFFIX = ".log";
 
-    private final MemberFiles files;
+    private final MemberPaths files;
     private final Disk disk;
     private final List<LogRecord.Entry> entries = new ArrayList<>();
     private final List<ClosedSegment> closed = new ArrayList<>();
@@ -31,7 +31,7 @@ final class LogReader {
     private long highestIndex;
     private boolean begun;
 
-    private LogReader(MemberFiles files, Disk disk, long snapshotIndex, long unneededThrough) {
+    private LogReader(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) {
         this.files = files;
         this.disk = disk;
         this.snapshotIndex = snapshotIndex;
@@ -78,7 +78,7 @@ final class LogReader {
     /// @param snapshotIndex the last entry of the snapshot to start from; 0 when there is none
     /// @param unneededThrough the last entry that no recovery needs
     /// @throws UnusableDataDir when the log is damaged or does not reach from the snapshot to its end
-    static Contents read(MemberFiles files, Disk disk, long snapshotIndex, long unneededThrough) throws IOException {
+    static Contents read(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) throws IOException {
         return new LogReader(files, disk, snapshotIndex, unneededThrough).readSegments();
     }
 
@@ -165,7 +165,7 @@ final class LogReader {
         int begin = scan.lastBatch();
         file.write(bytes.slice(begin, scan.end() - begin), begin);
         if (scan.torn()) {
-            LOG.warn("log file {} ends with an unfinished write; cut at offset {}", path, scan.end());
+            LOG.warn("log file {} ends with an unfinished write, which is ignored from offset {}", path, scan.end());
             file.clearFrom(scan.end());
         }
         file.force();

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The few facts about a member that are durable outside its log, and the places of log and snapshots. Each
 /// change is durable when its method returns, and a crash leaves the fact before or after it.
-public interface MemberFiles extends AutoCloseable {
+public interface MemberFiles extends MemberPaths, AutoCloseable {
     /// The opener of a member's data directory.
     @FunctionalInterface
     interface Opener {
@@ -20,15 +20,6 @@ public interface MemberFiles extends AutoCloseable {
         ///     cannot be used
         MemberFiles open(Path dataDir, @Nullable Path walDir, MemberIdentity wanted);
     }
-
-    /// The member that the data belongs to.
-    MemberIdentity identity();
-
-    /// The directory of the log.
-    Path wal();
-
-    /// The directory of the snapshots.
-    Path snap();
 
     /// Saves the present members, so that the next start knows this member's cluster.
     void remember(List<MemberInfo> members) throws IOException;
@@ -46,6 +37,9 @@ public interface MemberFiles extends AutoCloseable {
 
     /// Returns once the identity is durable. The process that saved it may have been killed before that.
     void force() throws IOException;
+
+    /// Saves that the log exists, so that no later start mistakes a missing log for a new one.
+    void logOpened() throws IOException;
 
     @Override
     void close();

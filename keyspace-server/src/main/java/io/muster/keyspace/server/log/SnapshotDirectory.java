@@ -31,7 +31,7 @@ public final class SnapshotDirectory {
     }
 
     /// Opens the existing snapshots. Damaged ones are renamed.
-    static SnapshotDirectory open(MemberFiles files, Disk disk) throws IOException {
+    static SnapshotDirectory open(MemberPaths files, Disk disk) throws IOException {
         Path directory = files.snap();
         long clusterId = files.identity().clusterId();
         List<Snapshot> sound = new ArrayList<>();
@@ -43,7 +43,7 @@ public final class SnapshotDirectory {
                 try {
                     sound.add(Snapshot.open(disk, path, clusterId));
                 } catch (Snapshot.Damaged e) {
-                    LOG.error("snapshot {} {}; renamed to {}.broken", path, e.getMessage(), name);
+                    LOG.error("snapshot {} {}; a start renames it to {}.broken", path, e.getMessage(), name);
                     putAside(disk, path);
                 }
             }

@@ -65,6 +65,7 @@ public final class Storage implements AutoCloseable {
                 files.force();
             }
             WriteAheadLog log = new WriteAheadLog(files, disk, sizes, contents);
+            files.logOpened();
             if (contents.lastIndex() < snapshotIndex) {
                 // the process ended after it saved a received snapshot, but before it wrote that to the log
                 log.append(new LogRecord.Replaced(

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class TakenOverDir {
     private static final String NAME = "muster";
     private static final String ORIGIN = "origin";
+    private static final String SOURCE = "source";
 
     private TakenOverDir() {}
 
@@ -41,18 +42,33 @@ public final class TakenOverDir {
 
     /// The text that was saved when the directory was taken over; empty when that has not happened.
     public static Optional<String> origin(Path dataDir) throws IOException {
-        Path origin = MemberDir.in(dataDir.resolve(NAME)).resolve(ORIGIN);
-        return Files.exists(origin) ? Optional.of(Files.readString(origin)) : Optional.empty();
+        return read(MemberDir.in(dataDir.resolve(NAME)).resolve(ORIGIN));
+    }
+
+    /// The description of the etcd that was taken over or backed up; empty when none was saved.
+    public static Optional<String> source(Path dataDir) throws IOException {
+        return read(MemberDir.of(dataDir).resolve(SOURCE));
+    }
+
+    /// Adds the description to a backup, or to a directory that an earlier release took over.
+    public static void saveSource(Path dataDir, String source) throws IOException {
+        DataDir.write(MemberDir.of(dataDir), SOURCE, source);
+    }
+
+    private static Optional<String> read(Path file) throws IOException {
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
     }
 
     /// Creates our files beside the others. They are there as a whole or, after a failure or a crash, not at all.
     ///
     /// @param origin a text to save with them
+    /// @param source another one, in a separate file because earlier releases compare all of `origin`
     /// @throws UnusableDataDir when another process does the same
-    public static void create(Path dataDir, @Nullable Path walDir, String origin, Writer writer) throws IOException {
+    public static void create(Path dataDir, @Nullable Path walDir, String origin, String source, Writer writer)
+            throws IOException {
         Path home = dataDir.resolve(NAME);
         Path log = log(walDir);
-        checkIsFree(home);
+        checkIsFree(dataDir, walDir);
         FilePermissions.makeDirectory(home);
         try (FileChannel _ = DataDir.lock(home)) {
             removeRemains(home, log);
@@ -60,6 +76,7 @@ public final class TakenOverDir {
                 writer.write(scratch.directory(), log);
                 Path made = MemberDir.in(scratch.directory());
                 DataDir.write(made, ORIGIN, origin);
+                DataDir.write(made, SOURCE, source);
                 Files.move(made, MemberDir.in(home), StandardCopyOption.ATOMIC_MOVE);
                 DataDir.force(home);
                 DataDir.force(dataDir);
@@ -71,26 +88,39 @@ public final class TakenOverDir {
         }
     }
 
-    private static void checkIsFree(Path home) throws IOException {
+    /// Fails when the place of our files or of our log holds something else.
+    public static void checkIsFree(Path dataDir, @Nullable Path walDir) throws IOException {
+        Path home = dataDir.resolve(NAME);
         for (Path file : content(home)) {
             String name = file.getFileName().toString();
-            if (!name.equals("lock") && !name.startsWith(Scratch.PREFIX)) {
+            if (!name.equals("lock") && !isScratch(file)) {
                 throw new UnusableDataDir("the folder " + home + " is needed for the data of this server, but it holds "
                         + name + "; move it away");
             }
+        }
+        Path log = log(walDir);
+        boolean wasInterrupted = content(home).stream().anyMatch(TakenOverDir::isScratch);
+        if (log != null && !wasInterrupted && !content(log).isEmpty()) {
+            throw new UnusableDataDir(log + " holds the log of an earlier takeover, whose data is not in " + dataDir
+                    + "; mount its disk or correct --data-dir. To repeat the takeover without the writes since then,"
+                    + " move " + log + " away");
         }
     }
 
     // A takeover may have been interrupted by a crash.
     private static void removeRemains(Path home, @Nullable Path log) throws IOException {
-        for (Path file : content(home)) {
-            if (file.getFileName().toString().startsWith(Scratch.PREFIX)) {
-                Directories.delete(file);
-            }
-        }
         if (log != null) {
             Directories.delete(log);
         }
+        for (Path file : content(home)) {
+            if (isScratch(file)) {
+                Directories.delete(file);
+            }
+        }
+    }
+
+    private static boolean isScratch(Path file) {
+        return file.getFileName().toString().startsWith(Scratch.PREFIX);
     }
 
     private static List<Path> content(Path home) throws IOException {

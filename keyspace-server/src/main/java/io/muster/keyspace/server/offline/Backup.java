@@ -3,9 +3,12 @@ package io.muster.keyspace.server.offline;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.etcd.EtcdContent;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.DataDirCopy;
+import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.Scratch;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
@@ -22,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// The content of a data directory, whose member may be running or stopped.
 ///
 /// @param member the member of the directory, with the addresses at its first start
-/// @param v3Requests the number of requests to the v3 API that the log of another etcd has; their keys are not in
-///     the image
-public record Backup(MemberInfo member, StoreImage image, long v3Requests) {
+/// @param v3Warning names the v3 keys and users of an etcd, which are not in the image
+/// @param origin the etcd that the data comes from
+public record Backup(MemberInfo member, StoreImage image, Optional<String> v3Warning, Optional<EtcdOrigin> origin) {
     private static final int TRIES = 5;
 
     // a file that every directory of that system has
@@ -43,7 +46,7 @@ public record Backup(MemberInfo member, StoreImage image, long v3Requests) {
             Optional<EtcdContent> content = readOriginal(dataDir, walDir);
             if (content.isPresent()) {
                 EtcdContent found = content.get();
-                return new Backup(found.member(), found.image(), found.v3Requests());
+                return of(dataDir, found.member(), found.image(), Optional.of(found.origin()));
             }
             refuseOthers(dataDir);
         }
@@ -54,10 +57,11 @@ public record Backup(MemberInfo member, StoreImage image, long v3Requests) {
                 .filter(founder -> founder.id() == identity.memberId())
                 .findFirst()
                 .orElseGet(() -> identity.members().getFirst());
+        Optional<EtcdOrigin> origin = EtcdOrigin.of(new DataSettings(dataDir, walDir, Retention.DEFAULT, 0));
         for (int left = TRIES; ; left--) {
             try (Scratch copy = Scratch.in(room)) {
                 DataDirCopy.make(dataDir, walDir, copy.directory());
-                return new Backup(member, StoredState.read(copy.directory(), identity), 0);
+                return of(dataDir, member, StoredState.read(copy.directory(), identity), origin);
             } catch (IOException | UnusableDataDir e) {
                 // a running member may have changed its files during the copy
                 if (left == 1) {
@@ -70,6 +74,15 @@ public record Backup(MemberInfo member, StoreImage image, long v3Requests) {
     /// The keys that make sense in another cluster, which has its own machines and settings.
     public Tree.Directory keys() {
         return image.root().without(MACHINES).without(MachineConfig.KEY);
+    }
+
+    /// Why a start on the directory or on a copy needs `--enable-v2=true`.
+    public Optional<String> closedBecause() {
+        return origin.flatMap(EtcdOrigin::closedBecause);
+    }
+
+    private static Backup of(Path dataDir, MemberInfo member, StoreImage image, Optional<EtcdOrigin> origin) {
+        return new Backup(member, image, origin.flatMap(etcd -> etcd.v3Warning(dataDir)), origin);
     }
 
     private static Optional<EtcdContent> readOriginal(Path dataDir, @Nullable Path walDir) throws IOException {

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.offline;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.DirectoryChecksums;
@@ -12,9 +13,11 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class NewCluster {
     private final MemberInfo self;
     private final MemberIdentity identity;
+    private final Optional<EtcdOrigin> origin;
 
-    private NewCluster(MemberInfo self, MemberIdentity identity) {
+    private NewCluster(MemberInfo self, MemberIdentity identity, Optional<EtcdOrigin> origin) {
+        this.origin = origin;
         this.self = self;
         this.identity = identity;
     }
@@ -45,15 +50,18 @@ public final class NewCluster {
                     + String.join(",", self.peerUrls()) + " but --initial-advertise-peer-urls says "
                     + String.join(",", peerUrls));
         }
-        return new NewCluster(self, new MemberIdentity(cluster.clusterId(), self.id(), cluster.members()));
+        return new NewCluster(
+                self, new MemberIdentity(cluster.clusterId(), self.id(), cluster.members()), Optional.empty());
     }
 
-    /// The only member of a new cluster, with the addresses of a former member and unused ids.
-    public static NewCluster alone(MemberInfo former) {
+    /// The only member of a new cluster, with the addresses of a former member and unused ids. It keeps the origin,
+    /// on which the rules for TLS and v3 authentication depend.
+    public static NewCluster alone(Backup backup) {
+        MemberInfo former = backup.member();
         String token = "backup-" + UUID.randomUUID();
         MemberInfo self = InitialCluster.member(former.name(), former.peerUrls(), token);
         InitialCluster cluster = new InitialCluster(List.of(self));
-        return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self));
+        return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self), backup.origin());
     }
 
     public MemberInfo self() {
@@ -71,21 +79,25 @@ public final class NewCluster {
     /// @throws UnusableDataDir when there is data already
     public void begin(Path dataDir, @Nullable Path walDir, StoreImage image) throws IOException {
         Path member = MemberDir.in(dataDir);
-        if (DataDir.isOurs(dataDir) || holdsFiles(member, 2)) {
+        if (DataDir.isOurs(dataDir) || !files(member, 2).isEmpty()) {
             throw exists(dataDir);
         }
-        if (walDir != null && holdsFiles(walDir, 1)) {
+        if (walDir != null && !files(walDir, 1).isEmpty()) {
             throw exists(walDir);
         }
         try (Scratch scratch = Scratch.in(dataDir)) {
             Path made = MemberDir.in(scratch.directory());
             StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image));
+            if (origin.isPresent()) {
+                origin.get().save(scratch.directory());
+            }
             DirectoryChecksums.write(made, walDir != null ? walDir : made.resolve("wal"));
             Directories.delete(member);
             Files.move(made, member);
         } catch (IOException | RuntimeException e) {
-            if (walDir != null) {
-                Directories.empty(walDir);
+            // It had no files, but its subdirectories may belong to others.
+            for (Path file : walDir == null ? List.<Path>of() : files(walDir, 1)) {
+                Files.delete(file);
             }
             throw e;
         }
@@ -102,12 +114,12 @@ public final class NewCluster {
                 image.access());
     }
 
-    private static boolean holdsFiles(Path directory, int depth) throws IOException {
+    private static List<Path> files(Path directory, int depth) throws IOException {
         if (!Files.exists(directory)) {
-            return false;
+            return List.of();
         }
-        try (Stream<Path> files = Files.walk(directory, depth)) {
-            return files.anyMatch(file -> !Files.isDirectory(file));
+        try (Stream<Path> files = Files.walk(directory, depth, FileVisitOption.FOLLOW_LINKS)) {
+            return files.filter(file -> !Files.isDirectory(file)).toList();
         }
     }
 

@@ -1,20 +1,25 @@
 package io.muster.keyspace.server.offline;
 
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.etcd.FollowedMember;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of the original etcd 2 or 3, whose directory is followed until it stops.
 public final class OldMember {
+    private final Path dataDir;
     private final FollowedMember followed;
 
-    private OldMember(FollowedMember followed) {
+    private OldMember(Path dataDir, FollowedMember followed) {
+        this.dataDir = dataDir;
         this.followed = followed;
     }
 
@@ -23,7 +28,7 @@ public final class OldMember {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     /// @throws UnusableDataDir when there is no such member, with a line for the user
     public static OldMember follow(Path dataDir, @Nullable Path walDir) throws IOException {
-        return new OldMember(FollowedMember.begin(dataDir, walDir));
+        return new OldMember(dataDir, FollowedMember.begin(dataDir, walDir));
     }
 
     /// Reads what the member has written since. Returns false when it has stopped, and all was read.
@@ -42,6 +47,18 @@ public final class OldMember {
     /// The present state of the copy.
     public StoreImage image() throws IOException {
         return followed.image();
+    }
+
+    /// Warnings about the member's v3 data, which the copy lacks.
+    public List<String> warnings() throws IOException {
+        EtcdOrigin origin = followed.origin();
+        return Stream.concat(
+                        origin.v3Warning(dataDir).stream(),
+                        origin
+                                .closedBecause()
+                                .map(reason -> "a start needs --enable-v2=true, because " + reason)
+                                .stream())
+                .toList();
     }
 
     /// Begins to remember every state of the keys, for [#recall].

@@ -1,14 +1,14 @@
 package io.muster.keyspace.server.page;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import io.muster.admission.Budget;
+import io.muster.admission.Reservation;
 import io.muster.keyspace.server.web.ClientCounter;
+import io.muster.keyspace.server.web.PlainText;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -27,8 +27,14 @@ import org.slf4j.LoggerFactory;
 /// people do, are merged.
 public final class LivePages implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LivePages.class);
-    private static final JsonFactory JSON = new JsonFactory();
     private static final long PAUSE_MILLIS = 100;
+    private static final long RETRY_MILLIS = 2_000;
+
+    // A comment, which reveals a closed connection.
+    private static final String KEEPALIVE = ":\n\n";
+
+    // An idle tab holds a thread's stack, a watch and a digest of its last update.
+    private static final int TAB_BYTES = 4 << 10;
 
     /// Enough for people. Further pages stay as they were loaded.
     private static final int OPEN_MAX = 2_000;
@@ -38,16 +44,23 @@ public final class LivePages implements AutoCloseable {
 
     private final Set<BlockingQueue<Boolean>> open = ConcurrentHashMap.newKeySet();
     private final ClientCounter byClient = new ClientCounter();
+    private final PageSender pages;
     private volatile boolean closed;
+
+    /// @param pages has the turns and the budget, which updates share with pages
+    public LivePages(PageSender pages) {
+        this.pages = pages;
+    }
 
     /// Starts the updates of one page, on a thread of their own.
     public void follow(LiveSource source, Request request, Response response, Callback callback) {
         InetAddress client = ClientCounter.of(request);
+        Budget budget = pages.budget();
+        Reservation tab = budget.reserve();
         boolean isOneTooMany = byClient.enter(client) > OPEN_BY_CLIENT_MAX;
-        if (closed || isOneTooMany || open.size() >= OPEN_MAX) {
+        if (closed || isOneTooMany || open.size() >= OPEN_MAX || !PageBuffer.isAmple(budget) || !tab.grow(TAB_BYTES)) {
             byClient.leave(client);
-            response.setStatus(503);
-            response.write(true, null, callback);
+            PlainText.send(503, "too many pages are open for live updates; try again later\n", response, callback);
             return;
         }
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/event-stream");
@@ -57,12 +70,11 @@ public final class LivePages implements AutoCloseable {
         BlockingQueue<Boolean> changes = new ArrayBlockingQueue<>(1);
         open.add(changes);
         Thread.ofVirtual().name("live page").start(() -> {
-            try {
-                try (OutputStream out = Content.Sink.asOutputStream(response);
-                        AutoCloseable _ = source.subscribe(() -> changes.offer(true))) {
-                    tell(source, changes, out);
+            try (tab) {
+                try (AutoCloseable _ = source.subscribe(() -> changes.offer(true))) {
+                    tell(source, changes, response);
                 }
-                callback.succeeded();
+                response.write(true, null, callback);
             } catch (Exception e) {
                 LOG.debug("the updates of a live page end: {}", e.toString());
                 callback.failed(e);
@@ -80,37 +92,43 @@ public final class LivePages implements AutoCloseable {
         open.forEach(changes -> changes.offer(true));
     }
 
-    private void tell(LiveSource source, BlockingQueue<Boolean> changes, OutputStream out) throws Exception {
-        out.write("retry: 2000\n\n".getBytes(StandardCharsets.US_ASCII));
-        out.flush();
-        String told = "";
+    private void tell(LiveSource source, BlockingQueue<Boolean> changes, Response response) throws Exception {
+        write("retry: " + RETRY_MILLIS + "\n\n", response);
+        byte[] sent = {};
         while (!closed) {
-            Optional<PageUpdate> now = source.now();
-            if (now.isEmpty()) {
-                return;
+            long wait = source.patience().toMillis();
+            long pause = PAUSE_MILLIS;
+            source.prepare();
+            try (PageBuffer event = new PageBuffer(pages.budget())) {
+                if (!pages.inTurn(() -> render(source, event))) {
+                    return;
+                }
+                byte[] digest = event.digest();
+                if (Arrays.equals(digest, sent)) {
+                    write(KEEPALIVE, response);
+                } else {
+                    event.sendTo(response, false);
+                    sent = digest;
+                }
+            } catch (PageRefused _) {
+                write(KEEPALIVE, response);
+                pause = RETRY_MILLIS;
+                wait = 0;
             }
-            String event = event(now.get());
-            boolean isNew = !event.equals(told);
-            // An empty one reveals a closed connection.
-            out.write((isNew ? event : ":\n\n").getBytes(StandardCharsets.UTF_8));
-            out.flush();
-            told = event;
-            Thread.sleep(PAUSE_MILLIS);
-            var _ = changes.poll(source.patience().toMillis(), TimeUnit.MILLISECONDS);
+            Thread.sleep(pause);
+            var _ = changes.poll(wait, TimeUnit.MILLISECONDS);
         }
     }
 
-    private static String event(PageUpdate update) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = JSON.createGenerator(text)) {
-            json.writeStartObject();
-            json.writeStringField("title", update.title());
-            json.writeStringField("announcement", update.announcement());
-            json.writeStringField("html", update.html());
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    private static boolean render(LiveSource source, PageBuffer event) throws Exception {
+        Optional<PageUpdate> update = source.now();
+        if (update.isPresent()) {
+            UpdateEvent.write(update.get(), event);
         }
-        return "event: update\ndata: " + text + "\n\n";
+        return update.isPresent();
+    }
+
+    private static void write(String text, Response response) throws IOException {
+        Content.Sink.write(response, false, ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)));
     }
 }

@@ -28,13 +28,17 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     private final Callback readable = new WhenReadable();
     private final AtomicBoolean answering = new AtomicBoolean();
     private ByteBuffer buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
-    private @Nullable Hello hello;
+    private volatile @Nullable Hello hello;
     private boolean speaks;
     private long acknowledgedAt;
 
     InboundLink(EndPoint endPoint, Executor executor, LinkAcceptor acceptor) {
         super(endPoint, executor);
         this.acceptor = acceptor;
+    }
+
+    boolean hasHello() {
+        return hello != null;
     }
 
     @Override

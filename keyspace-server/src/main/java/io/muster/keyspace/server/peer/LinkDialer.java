@@ -8,8 +8,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
+import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -47,11 +49,13 @@ final class LinkDialer {
     /// @return a non-blocking connection that is ready for frames
     LinkChannel dial(String url) throws IOException {
         URI uri = URI.create(url);
-        boolean secure = "https".equals(uri.getScheme());
+        boolean secure = Authority.isSecure(uri);
         Authority authority = Authority.of(uri)
-                .filter(_ -> secure || "http".equals(uri.getScheme()))
+                .filter(_ -> secure || Authority.isUnix(uri) || "http".equals(uri.getScheme()))
                 .orElseThrow(() -> new IOException("its peer URL " + url + " is not of the form http://host:port"));
-        SocketChannel channel = connect(url, authority.host(), authority.port(secure));
+        SocketChannel channel = Authority.isUnix(uri)
+                ? connect(url, UnixDomainSocketAddress.of(uri.getAuthority()))
+                : connect(url, authority.host(), authority.port(secure));
         try {
             channel.configureBlocking(false);
             LinkChannel wire =
@@ -61,6 +65,21 @@ final class LinkDialer {
         } catch (IOException e) {
             channel.close();
             throw new IOException(url + ": " + Reason.of(e), e);
+        }
+    }
+
+    // Such a connection succeeds or fails at once, unless it is blocking and the listener's queue is full.
+    private static SocketChannel connect(String url, UnixDomainSocketAddress address) throws IOException {
+        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+        try {
+            channel.configureBlocking(false);
+            if (!channel.connect(address)) {
+                throw new IOException("it accepts no connection");
+            }
+            return channel;
+        } catch (IOException e) {
+            channel.close();
+            throw new IOException(url + ": " + e.getMessage(), e);
         }
     }
 

@@ -2,27 +2,34 @@ package io.muster.keyspace.server.peer;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.RunningCluster;
 import io.muster.keyspace.server.process.ProductVersion;
+import io.muster.keyspace.server.web.EntryHandler;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.Gatekeeper;
+import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.server.web.RequestPath;
+import io.muster.keyspace.server.web.Routes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
 /// The HTTP paths of the peer port: `/members` for a member that wants to join, `/version`, `/muster/figures` for
 /// the page of another member, and the paths of [PeerPort#api].
-final class PeerHttp extends Handler.Wrapper {
+final class PeerHttp extends EntryHandler {
     /// The path of a member's [MemberFigures].
     static final String FIGURES = "/muster/figures";
 
@@ -31,42 +38,57 @@ final class PeerHttp extends Handler.Wrapper {
     private final long clusterId;
     private final ClusterView cluster;
 
-    PeerHttp(PeerSettings settings) {
+    private final @Nullable PeerApi api;
+
+    private PeerHttp(PeerSettings settings, Routes routes, PortUsage usage, @Nullable PeerApi api) {
+        super(routes, usage);
         this.clusterId = settings.clusterId();
         this.cluster = settings.cluster();
-        Function<ClusterView, Handler> api = settings.port().api();
+        this.api = api;
+    }
+
+    static PeerHttp of(PeerSettings settings, PortUsage usage) {
+        Function<ClusterView, PeerApi> more = settings.port().api();
+        PeerApi api = more == null ? null : more.apply(settings.cluster());
+        Routes routes = new Routes("peer", api == null ? Gatekeeper.withoutUsers(Audience.ANYONE) : api);
+        PeerHttp http = new PeerHttp(settings, routes, usage, api);
+        routes.add(open("/members"), exchange -> {
+            exchange.response().getHeaders().put(RunningCluster.FOUNDERS_HEADER, http.founders());
+            http.send(exchange, PeerHttp::writeMembers);
+        });
+        routes.add(open("/version"), exchange -> http.send(exchange, (out, _) -> writeVersion(out)));
+        routes.add(
+                open(FIGURES), exchange -> http.send(exchange, (out, _) -> writeFigures(out, http.cluster.figures())));
         if (api != null) {
-            setHandler(api.apply(cluster));
+            api.addTo(routes);
         }
+        return http;
+    }
+
+    private static Route open(String path) {
+        return new Route(Route.ANY_METHOD, path, Audience.ANYONE, Body.IGNORED);
     }
 
     @Override
-    public boolean handle(Request request, Response response, Callback callback) throws Exception {
+    protected RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
         response.getHeaders().put("X-Etcd-Cluster-ID", Long.toHexString(clusterId));
-        byte[] body;
-        switch (Request.getPathInContext(request)) {
-            case "/members" -> {
-                response.getHeaders().put(RunningCluster.FOUNDERS_HEADER, founders());
-                body = json(response, PeerHttp::writeMembers);
-            }
-            case "/version" -> body = json(response, (out, _) -> writeVersion(out));
-            case FIGURES -> body = json(response, (out, _) -> writeFigures(out, cluster.figures()));
-            default -> {
-                if (super.handle(request, response, callback)) {
-                    return true;
-                }
-                body = notFound(response);
-            }
+        return path;
+    }
+
+    @Override
+    protected void doStop() throws Exception {
+        super.doStop();
+        if (api != null) {
+            api.close();
         }
-        response.write(true, ByteBuffer.wrap(body), callback);
-        return true;
     }
 
     private String founders() {
         return cluster.founders().stream().map(Long::toHexString).collect(Collectors.joining(","));
     }
 
-    private byte[] json(Response response, Body body) {
+    private void send(Exchange exchange, Json body) {
+        Response response = exchange.response();
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
         try (JsonGenerator out = JSON.createGenerator(bytes)) {
@@ -74,10 +96,10 @@ final class PeerHttp extends Handler.Wrapper {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return bytes.toByteArray();
+        response.write(true, ByteBuffer.wrap(bytes.toByteArray()), exchange.callback());
     }
 
-    private interface Body {
+    private interface Json {
         void write(JsonGenerator out, List<MemberInfo> members) throws IOException;
     }
 
@@ -124,11 +146,5 @@ final class PeerHttp extends Handler.Wrapper {
         out.writeNumberField("freeBytes", figures.freeBytes());
         out.writeStringField("trouble", figures.trouble());
         out.writeEndObject();
-    }
-
-    private static byte[] notFound(Response response) {
-        response.setStatus(HttpStatus.NOT_FOUND_404);
-        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
-        return "404 page not found\n".getBytes(StandardCharsets.UTF_8);
     }
 }

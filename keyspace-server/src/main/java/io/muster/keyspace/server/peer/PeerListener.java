@@ -1,14 +1,17 @@
 package io.muster.keyspace.server.peer;
 
+import io.muster.keyspace.server.process.ListenSockets;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.web.ChannelConnector;
+import io.muster.keyspace.server.web.HttpServerSetup;
+import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.server.web.SlowClientCheck;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.server.ConnectionFactory;
-import org.eclipse.jetty.server.DetectorConnectionFactory;
-import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
@@ -28,29 +31,23 @@ final class PeerListener implements AutoCloseable {
     /// Listens on all addresses or on none.
     ///
     /// @throws ListenFailure naming the address that is not available
-    static PeerListener open(List<PeerPort.Listen> addresses, LinkAcceptor links, PeerHttp http) {
+    static PeerListener open(PeerSettings settings, LinkAcceptor links) {
+        List<PeerPort.Listen> addresses = settings.port().listen();
+        PortUsage usage = PortUsage.ofSidePort(settings.port().clientTimeout());
         QueuedThreadPool threads = new QueuedThreadPool(8 + 2 * addresses.size(), 2);
         threads.setName("peer-port");
         threads.setReservedThreads(0);
         threads.setDaemon(true);
         Server server = new Server(threads);
-        HttpConfiguration configuration = new HttpConfiguration();
-        configuration.setSendServerVersion(false);
         for (PeerPort.Listen listen : addresses) {
             List<ConnectionFactory> protocols = new ArrayList<>(
-                    List.of(new DetectorConnectionFactory(links), new HttpConnectionFactory(configuration)));
+                    List.of(new ProtocolDetector(links, usage.patience()), HttpServerSetup.protocol(usage)));
             if (listen.tls() != null) {
                 protocols.addFirst(listen.tls().before(protocols.getFirst().getProtocol()));
             }
-            // The selector thread also accepts connections, because peers connect seldom.
-            ServerConnector connector =
-                    new ServerConnector(server, null, null, null, 0, 1, protocols.toArray(ConnectionFactory[]::new));
-            connector.setHost(listen.address().getHostString());
-            connector.setPort(listen.address().getPort());
-            connector.setReuseAddress(true);
-            server.addConnector(connector);
+            server.addConnector(connector(server, listen.address(), protocols.toArray(ConnectionFactory[]::new)));
         }
-        server.setHandler(http);
+        server.setHandler(PeerHttp.of(settings, usage));
         for (int i = 0; i < addresses.size(); i++) {
             open(
                     server,
@@ -63,6 +60,9 @@ final class PeerListener implements AutoCloseable {
             stop(server);
             throw new ListenFailure("cannot serve peers on " + places(addresses) + ": " + Reason.of(e), e);
         }
+        for (var connector : server.getConnectors()) {
+            SlowClientCheck.start(connector, usage);
+        }
         LOG.info("listening for peers addresses={}", places(addresses));
         return new PeerListener(server);
     }
@@ -72,18 +72,33 @@ final class PeerListener implements AutoCloseable {
         stop(server);
     }
 
-    private static List<InetSocketAddress> places(List<PeerPort.Listen> addresses) {
+    private static ServerConnector connector(Server server, SocketAddress address, ConnectionFactory[] protocols) {
+        if (!(address instanceof InetSocketAddress inet)) {
+            return new ChannelConnector(server, null, 1, () -> ListenSockets.bind(address), protocols);
+        }
+        // The selector thread also accepts connections, because peers connect seldom.
+        ServerConnector connector = new ServerConnector(server, null, null, null, 0, 1, protocols);
+        connector.setHost(inet.getHostString());
+        connector.setPort(inet.getPort());
+        connector.setReuseAddress(true);
+        return connector;
+    }
+
+    private static List<SocketAddress> places(List<PeerPort.Listen> addresses) {
         return addresses.stream().map(PeerPort.Listen::address).toList();
     }
 
-    private static void open(Server server, ServerConnector connector, InetSocketAddress address) {
+    private static void open(Server server, ServerConnector connector, SocketAddress address) {
         try {
             connector.open();
         } catch (Exception e) {
             stop(server);
             String reason = e.getCause() instanceof BindException bind ? bind.getMessage() : e.getMessage();
+            String place = address instanceof InetSocketAddress inet
+                    ? inet.getHostString() + ":" + inet.getPort()
+                    : address.toString();
             throw new ListenFailure(
-                    "cannot listen for peers on " + address.getHostString() + ":" + address.getPort() + ": " + reason
+                    "cannot listen for peers on " + place + ": " + reason
                             + "; stop what uses it, or choose another address with --listen-peer-urls",
                     e);
         }

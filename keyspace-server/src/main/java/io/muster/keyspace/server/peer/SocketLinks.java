@@ -41,9 +41,7 @@ public final class SocketLinks implements PeerLinks {
         this.receiver = receiver;
         this.traffic = new PeerTraffic(meters);
         this.removal = new RemovalNotices(settings.cluster(), settings.selfId());
-        this.listener = settings.port().listen().isEmpty()
-                ? null
-                : PeerListener.open(settings.port().listen(), acceptor, new PeerHttp(settings));
+        this.listener = settings.port().listen().isEmpty() ? null : PeerListener.open(settings, acceptor);
         follow(Set.of());
     }
 

@@ -21,6 +21,9 @@ public final class KeepAlive {
     /// Enables keep-alive packets. If the system supports no intervals per connection, the machine's setting
     /// applies.
     public static void of(NetworkChannel connection) throws IOException {
+        if (!connection.supportedOptions().contains(StandardSocketOptions.SO_KEEPALIVE)) {
+            return; // a Unix socket
+        }
         connection.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
         for (Map.Entry<SocketOption<Integer>, Integer> option : SECONDS.entrySet()) {
             if (connection.supportedOptions().contains(option.getKey())) {

@@ -14,11 +14,12 @@ public final class StopSignal {
 
     /// Runs the body of a `main` method, and exits with its result unless a signal has ended it.
     public static void runAndExit(IntSupplier server) {
+        StandardOutput output = StandardOutput.install(true);
         Runnable withdraw = interruptsThisThread();
         int exitCode = server.getAsInt();
         if (!Thread.currentThread().isInterrupted()) {
             withdraw.run();
-            System.exit(exitCode);
+            System.exit(output.exitCode(exitCode));
         }
     }
 

@@ -38,6 +38,11 @@ public final class ClusterFile {
         return Files.isDirectory(dataDir.resolve("proxy"));
     }
 
+    /// Fails as [#read] does, without changing the directory.
+    public static void check(Path dataDir) throws IOException {
+        var _ = new ClusterFile(dataDir.resolve("proxy")).read();
+    }
+
     /// The file in a data directory, which thereby becomes a proxy's.
     public static ClusterFile in(Path dataDir) throws IOException {
         return inPart(dataDir.resolve("proxy"));

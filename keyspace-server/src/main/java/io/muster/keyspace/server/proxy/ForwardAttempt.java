@@ -1,19 +1,23 @@
 package io.muster.keyspace.server.proxy;
 
+import io.muster.keyspace.server.webclient.Authority;
 import java.io.EOFException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +41,7 @@ final class ForwardAttempt implements Response.AsyncContentListener {
         this.forwarding = forwarding;
         this.forwarder = forwarder;
         this.endpoint = endpoint.toString();
-        this.sent = forwarder
-                .http()
-                .newRequest(endpoint)
+        this.sent = request(forwarder.http(), endpoint)
                 // Jetty sends a target that it cannot parse unchanged, but would drop a fragment.
                 .path(target.replace("#", "%23"))
                 .method(forwarding.request().getMethod())
@@ -92,6 +94,16 @@ final class ForwardAttempt implements Response.AsyncContentListener {
         byte[] part = new byte[wanted ? buffer.remaining() : 0];
         buffer.get(part);
         forwarding.onContent(part, next);
+    }
+
+    private static Request request(HttpClient http, URI endpoint) {
+        if (!Authority.isUnix(endpoint)) {
+            return http.newRequest(endpoint);
+        }
+        Path socket = Path.of(endpoint.getSchemeSpecificPart().substring("//".length()));
+        return http.newRequest(URI.create(Authority.isSecure(endpoint) ? "https://localhost" : "http://localhost"))
+                .host(Authority.of(endpoint).map(Authority::host).orElse("localhost"))
+                .transport(new Transport.TCPUnix(socket));
     }
 
     private void onComplete(Result result) {

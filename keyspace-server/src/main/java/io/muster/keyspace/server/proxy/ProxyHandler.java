@@ -3,10 +3,12 @@ package io.muster.keyspace.server.proxy;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.keyspace.server.api.ClientSettings;
 import io.muster.keyspace.server.web.EntryHandler;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.Redirect;
-import io.muster.keyspace.server.web.RequestBody;
+import io.muster.keyspace.server.web.Rejection;
 import io.muster.keyspace.server.web.RequestPath;
+import io.muster.keyspace.server.web.Routes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
@@ -14,25 +16,23 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 
 /// The handler of a proxy's requests: it checks them, serves a few itself and forwards the rest.
 final class ProxyHandler extends EntryHandler {
     static final String METRICS = "/metrics";
     static final String CONFIG = "/v2/config/local/proxy";
     private static final Set<String> OWN = Set.of(METRICS, CONFIG);
-    private static final byte[] NOTHING = {};
 
     private final Forwarder forwarder;
     private final boolean readonly;
-    private final int maxRequestBytes;
-    private final PortUsage usage;
+    private final ClientSettings clients;
 
-    ProxyHandler(Forwarder forwarder, boolean readonly, PortUsage usage, ClientSettings clients) {
-        super(usage, clients.hosts(), clients.corsOrigins());
-        this.usage = usage;
+    ProxyHandler(Routes routes, Forwarder forwarder, boolean readonly, PortUsage usage, ClientSettings clients) {
+        super(routes, usage, clients.hosts(), clients.corsOrigins());
+        this.clients = clients;
         this.forwarder = forwarder;
         this.readonly = readonly;
-        this.maxRequestBytes = clients.maxRequestBytes();
     }
 
     /// Responds to a request that cannot be forwarded, in etcd's words.
@@ -47,42 +47,38 @@ final class ProxyHandler extends EntryHandler {
     }
 
     @Override
-    protected void enter(RequestPath path, Request request, Response response, Callback callback) {
+    protected @Nullable RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
         if (!path.isClean()) {
             Redirect.toClean(path, request, response, callback);
-        } else if (readonly
-                && !request.getMethod().equals("GET")
-                && !path.decoded().equals(METRICS)) {
-            answer(501, "", response, callback);
-        } else if (OWN.contains(path.decoded())) {
-            byThread(request, response, callback);
-        } else {
-            serve(request, response, callback);
+            return null;
         }
+        if (clients.closes(path.decoded())) {
+            answer(404, "404 page not found\n", response, callback);
+            return null;
+        }
+        if (readonly && !request.getMethod().equals("GET") && !path.decoded().equals(METRICS)) {
+            answer(501, "", response, callback);
+            return null;
+        }
+        if (!OWN.contains(path.decoded())) {
+            cors.allow(request, response);
+        }
+        return path;
     }
 
-    private void serve(Request request, Response response, Callback callback) {
-        cors.allow(request, response);
+    /// Serves a request for any path but the proxy's own.
+    void forward(Exchange exchange) {
+        Request request = exchange.request();
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
         if (request.getMethod().equals("OPTIONS")) {
             answer(200, "", response, callback);
         } else if (request.getHeaders().getValuesList(HttpHeader.VIA).stream()
                 .anyMatch(via -> via.endsWith(forwarder.name()))) {
             response.getHeaders().put(HttpHeader.VIA, forwarder.name());
             refuse(ForwardAttempt.LOOP_STATUS, "this proxy has forwarded the request already", response, callback);
-        } else if (RequestBody.isPresent(request)) {
-            RequestBody.read(request, response, maxRequestBytes, usage, new RequestBody.Reader() {
-                @Override
-                public void onBody(byte[] body) {
-                    forwarder.forward(body, request, response, callback);
-                }
-
-                @Override
-                public void onFault(RequestBody.Fault fault) {
-                    refuseBody(fault, response, callback);
-                }
-            });
         } else {
-            forwarder.forward(NOTHING, request, response, callback);
+            forwarder.forward(exchange.body(), request, response, callback);
         }
     }
 
@@ -91,16 +87,15 @@ final class ProxyHandler extends EntryHandler {
         response.write(true, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), callback);
     }
 
-    private void refuseBody(RequestBody.Fault fault, Response response, Callback callback) {
-        switch (fault) {
-            case TOO_LARGE ->
-                refuse(
-                        413,
-                        "the request body is larger than " + maxRequestBytes + " bytes; see --max-request-bytes",
-                        response,
-                        callback);
-            case NO_ROOM -> refuse(503, usage.bodyRefusal(), response, callback);
-            case BROKEN -> refuse(500, "failed to read request body: unexpected EOF", response, callback);
+    @Override
+    protected void reject(Rejection rejection, Exchange exchange) {
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
+        String reason = exchange.explain(rejection);
+        switch (rejection) {
+            case TOO_LARGE -> refuse(413, reason + "; see --max-request-bytes", response, callback);
+            case BROKEN -> refuse(500, "failed to read request body: " + reason, response, callback);
+            case NO_ROOM, DEEP_PATH, DEEP_JSON -> refuse(rejection.status(), reason, response, callback);
         }
     }
 }

@@ -7,9 +7,13 @@ import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.keyspace.server.api.ClientSettings;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.web.Gatekeeper;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.Routes;
@@ -35,7 +39,13 @@ public final class ProxyPort implements AutoCloseable {
         this.meters = meters;
         this.forwarder = new Forwarder(endpoints, settings, tls, meters);
         PortUsage usage = PortUsage.ofPort(clients.limits(), meters);
-        ProxyHandler handler = new ProxyHandler(forwarder, settings.readonly(), usage, clients);
+        Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
+        ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients);
+        routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
+        routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, this::showEndpoints);
+        routes.add(
+                new Route(Route.ANY_METHOD, "/*", Audience.UPSTREAM_USERS, Body.flat(clients.maxRequestBytes())),
+                handler::forward);
         this.javalin = Javalin.create(config -> configure(config, sockets, handler, usage));
         new ProcessMeters().bindTo(meters);
     }
@@ -66,14 +76,11 @@ public final class ProxyPort implements AutoCloseable {
         endpoints.close();
     }
 
-    private void configure(
+    private static void configure(
             JavalinConfig config, List<HttpServerSetup.Listener> sockets, ProxyHandler handler, PortUsage usage) {
         HttpServerSetup.apply(config);
         config.jetty.modifyServer(server -> server.setHandler(handler));
         HttpServerSetup.listen(config, sockets, usage);
-        Routes routes = new Routes(config.routes);
-        routes.serve(ProxyHandler.METRICS, "GET", this::showMetrics);
-        routes.serve(ProxyHandler.CONFIG, "GET", this::showEndpoints);
     }
 
     private void showMetrics(Context context) {

@@ -277,6 +277,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public Duration engineStall() {
+        return engine.watchdog().stall();
+    }
+
+    @Override
     public Outcome look(Key key) {
         return store.look(key);
     }
@@ -387,10 +392,9 @@ public final class Member implements MemberView, AutoCloseable {
 
     private void rememberMembers() {
         List<MemberInfo> members = known.members();
-        boolean complete = members.stream().anyMatch(member -> member.id() == id());
-        if (complete && !members.equals(remembered)) {
+        if (members.stream().anyMatch(member -> member.id() == id()) && !members.equals(remembered)) {
             remembered = members;
-            storage.remember(members);
+            engine.watchdog().excuse(() -> storage.remember(members));
         }
     }
 }

@@ -15,6 +15,7 @@ import io.muster.keyspace.server.raft.engine.RaftProgress;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Survey;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,10 @@ public interface MemberView {
 
     /// How the disk serves this member, and why writes are refused, if they are.
     DiskReport disk();
+
+    /// How long the Raft engine's thread has made no progress. Waiting for the disk, for a snapshot or for a quorum
+    /// does not count.
+    Duration engineStall();
 
     /// How appends between this member and the others went so far.
     AppendStats appends();

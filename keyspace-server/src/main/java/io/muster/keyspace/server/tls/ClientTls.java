@@ -4,7 +4,6 @@ import java.net.Socket;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -22,15 +21,20 @@ public final class ClientTls {
 
     private final TlsFiles files;
     private final boolean believesAnybody;
+    private final TlsRules rules;
+    private final @Nullable String serverName;
 
     // Guarded by this.
     private String stamp;
     private @Nullable SSLContext context;
 
-    private ClientTls(TlsFiles files, boolean believesAnybody) throws UnusableTls {
+    private ClientTls(TlsFiles files, boolean believesAnybody, TlsRules rules, @Nullable String serverName)
+            throws UnusableTls {
         this.files = files;
         this.believesAnybody = believesAnybody;
-        this.stamp = files.stamp();
+        this.rules = rules;
+        this.serverName = serverName;
+        this.stamp = stamp();
         // The runtime's trusted authorities take a while to read, and most servers never need them.
         boolean plain = files.certificate() == null && files.authorities().isEmpty();
         this.context = plain ? null : read();
@@ -40,18 +44,31 @@ public final class ClientTls {
     ///
     /// @throws UnusableTls naming the file, and the certificate if there is one
     public static ClientTls of(TlsFiles files) throws UnusableTls {
-        return new ClientTls(files, false);
+        return of(files, TlsRules.NONE, null);
+    }
+
+    /// Reads the files of a client with further restrictions.
+    ///
+    /// @param serverName the name that every server's certificate must match; null for the host that is dialed
+    public static ClientTls of(TlsFiles files, TlsRules rules, @Nullable String serverName) throws UnusableTls {
+        rules.load();
+        return new ClientTls(files, false, rules, serverName);
     }
 
     /// A client that accepts any certificate, for trials with self-signed ones. Connections are encrypted,
     /// but the other side is not authenticated.
     public static ClientTls believingAnybody(TlsFiles files) throws UnusableTls {
-        return new ClientTls(files, true);
+        return believingAnybody(files, TlsProtocols.DEFAULT);
+    }
+
+    /// The same, limited to these TLS versions and cipher suites.
+    public static ClientTls believingAnybody(TlsFiles files, TlsProtocols protocols) throws UnusableTls {
+        return new ClientTls(files, true, TlsRules.of(protocols), null);
     }
 
     /// The context for new connections.
     public synchronized SSLContext context() {
-        String now = files.stamp();
+        String now = stamp();
         SSLContext current = context;
         if (current != null && now.equals(stamp)) {
             return current;
@@ -75,14 +92,15 @@ public final class ClientTls {
 
     /// The engine of one connection. It requires that the certificate matches the host.
     public SSLEngine engine(String host, int port) {
-        SSLEngine engine = context().createSSLEngine(host, port);
+        SSLEngine engine = context().createSSLEngine(serverName == null ? host : serverName, port);
         engine.setUseClientMode(true);
-        if (!believesAnybody) {
-            SSLParameters parameters = engine.getSSLParameters();
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-            engine.setSSLParameters(parameters);
-        }
+        rules.protocols().restrict(engine);
         return engine;
+    }
+
+    /// The engine of a connection for which Jetty knows no host. The certificate must match `localhost`.
+    public SSLEngine unixSocketEngine() {
+        return engine("localhost", 0);
     }
 
     /// The same settings for Jetty's client.
@@ -92,13 +110,24 @@ public final class ClientTls {
             public SSLEngine newSSLEngine(String host, int port) {
                 return engine(host, port);
             }
+
+            @Override
+            public SSLEngine newSSLEngine() {
+                return unixSocketEngine();
+            }
         };
         factory.setSslContext(context());
         return factory;
     }
 
     private SSLContext read() throws UnusableTls {
-        return believesAnybody ? files.context(new TrustManager[] {new Credulous()}) : files.context();
+        return believesAnybody ? files.context(new TrustManager[] {new Credulous()}) : files.context(rules::check);
+    }
+
+    // A new CRL needs a new context too, because resumed sessions are not verified again.
+    private String stamp() {
+        RevocationList crl = rules.crl();
+        return files.stamp() + (crl == null ? "" : TlsFiles.stamp(crl.file()));
     }
 
     /// Checks nothing, not even the host name, which the runtime would check for a simpler trust manager.

@@ -1,17 +1,18 @@
 package io.muster.keyspace.server.tls;
 
 import io.muster.keyspace.server.process.Reason;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.naming.NamingException;
-import javax.naming.directory.Attribute;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.security.auth.x500.X500Principal;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
@@ -30,18 +31,38 @@ import org.slf4j.LoggerFactory;
 public final class ServerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
 
+    private static final String USER = ServerTls.class.getName() + ".user";
+
     private final TlsFiles files;
-    private final SslContextFactory.Server factory = new SslContextFactory.Server();
+    private final ClientAuthentication clients;
+    private final TlsRules rules;
+    private final SslContextFactory.Server factory;
 
     // Guarded by this.
     private String stamp;
 
-    private ServerTls(TlsFiles files, String stamp, SSLContext context, boolean clientsShowCertificates) {
+    private ServerTls(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
         this.files = files;
-        this.stamp = stamp;
-        factory.setSslContext(context);
-        factory.setNeedClientAuth(clientsShowCertificates);
+        this.clients = clients;
+        this.rules = rules;
+        this.stamp = files.stamp();
+        this.factory = new SslContextFactory.Server() {
+            @Override
+            public void customize(SSLEngine engine) {
+                super.customize(engine);
+                rules.protocols().restrict(engine);
+            }
+        };
+        factory.setSslContext(files.context(rules::check));
+        factory.setNeedClientAuth(clients.required());
     }
+
+    /// What a listener does with client certificates.
+    ///
+    /// @param required whether to reject clients without a certificate from a trusted CA
+    /// @param namesUser whether the certificate's CN is the client's user name
+    /// @param checksAddress whether the certificate must match the client's address, see [AddressCheck]
+    public record ClientAuthentication(boolean required, boolean namesUser, boolean checksAddress) {}
 
     /// Reads the files.
     ///
@@ -49,8 +70,18 @@ public final class ServerTls {
     ///     authorities of `files`
     /// @throws UnusableTls naming the file, and the certificate if there is one
     public static ServerTls of(TlsFiles files, boolean clientsShowCertificates) throws UnusableTls {
-        String stamp = files.stamp();
-        return new ServerTls(files, stamp, files.context(), clientsShowCertificates);
+        return of(files, new ClientAuthentication(clientsShowCertificates, false, false), TlsRules.NONE);
+    }
+
+    /// Reads the files of a listener with further restrictions.
+    public static ServerTls of(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
+        rules.load();
+        return new ServerTls(files, clients, rules);
+    }
+
+    /// Whether a handshake may wait for DNS lookups.
+    public boolean handshakeMayBlock() {
+        return clients.checksAddress();
     }
 
     /// The TLS layer of a listener.
@@ -74,11 +105,15 @@ public final class ServerTls {
         };
         connections.addBean(new SslHandshakeListener() {
             @Override
+            public void handshakeSucceeded(Event event) throws SSLException {
+                if (clients.required()) {
+                    admit(event);
+                }
+            }
+
+            @Override
             public void handshakeFailed(Event event, Throwable failure) {
-                LOG.info(
-                        "TLS handshake error from {}: {}",
-                        event.getEndPoint().getRemoteSocketAddress(),
-                        Reason.of(failure));
+                logRejection(event, failure);
             }
         });
         // This would compare the requested host with the certificate, but any name is accepted.
@@ -86,30 +121,39 @@ public final class ServerTls {
         return connections;
     }
 
-    /// The common name in the verified certificate of the other side; empty when it sent none.
+    /// The CN of the client's verified certificate; empty when it sent none, or when CNs are not user names.
     public static Optional<String> commonName(EndPoint endPoint) {
-        EndPoint.SslSessionData session = endPoint.getSslSessionData();
-        X509Certificate[] shown = session == null ? null : session.peerCertificates();
-        if (shown == null || shown.length == 0) {
-            return Optional.empty();
-        }
-        return commonName(shown[0].getSubjectX500Principal());
+        EndPoint.SslSessionData data = endPoint.getSslSessionData();
+        SSLSession session = data == null ? null : data.sslSession();
+        return session != null && session.getValue(USER) instanceof String user ? Optional.of(user) : Optional.empty();
     }
 
-    /// The common name of a subject; the last one if it has several, as in Go.
-    static Optional<String> commonName(X500Principal subject) {
-        String found = null;
+    // A resumed session skips the trust manager, so whatever can change is checked after every handshake.
+    private void admit(SslHandshakeListener.Event event) throws SSLException {
+        SSLSession session = event.getSSLEngine().getSession();
         try {
-            for (Rdn part : new LdapName(subject.getName()).getRdns()) {
-                Attribute name = part.toAttributes().get("CN");
-                if (name != null && name.get() instanceof String text) {
-                    found = text;
-                }
+            List<X509Certificate> chain = Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+            TrustedCas.requireUsable(chain.getFirst(), TrustedCas.CLIENT_AUTH);
+            rules.check(chain);
+            if (clients.checksAddress()
+                    && event.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote) {
+                AddressCheck.require(chain.getFirst(), remote.getAddress());
             }
-        } catch (NamingException e) {
-            LOG.info("the subject {} of a certificate cannot be read: {}", subject, Reason.of(e));
+            if (clients.namesUser()) {
+                SubjectNames.commonName(chain.getFirst().getSubjectX500Principal())
+                        .ifPresent(user -> session.putValue(USER, user));
+            }
+        } catch (CertificateException | SSLPeerUnverifiedException | RuntimeException e) {
+            // Jetty closes the connection only for an SSLException.
+            logRejection(event, e);
+            throw new SSLHandshakeException(Reason.of(e), e);
         }
-        return Optional.ofNullable(found);
+    }
+
+    private static void logRejection(SslHandshakeListener.Event event, Throwable failure) {
+        LOG.info("TLS handshake error from {}: {}", event.getEndPoint().getRemoteSocketAddress(), Reason.of(failure));
     }
 
     // HTTP/2 is for those that speak nothing else. Without a choice, a client goes on with what it thinks best.
@@ -124,7 +168,7 @@ public final class ServerTls {
         }
         stamp = now;
         try {
-            SSLContext context = files.context();
+            SSLContext context = files.context(rules::check);
             factory.reload(f -> f.setSslContext(context));
             LOG.info("reloaded the TLS files certificate={}", files.certificate());
         } catch (UnusableTls e) {

@@ -1,25 +1,28 @@
 package io.muster.keyspace.server.v04;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
 import io.muster.keyspace.server.api.Authenticator;
 import io.muster.keyspace.server.peer.ClusterView;
+import io.muster.keyspace.server.peer.PeerApi;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.RouteHandler;
+import io.muster.keyspace.server.web.Routes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.server.Handler;
-import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.Promise;
 
 /// The API that etcd 0.4 had on its peer port: `/v2/admin/` for administrators ([MachineAdminApi]) and
 /// `/join` for machines ([MachineJoinApi]).
-public final class MachinePeerApi extends Handler.Abstract.NonBlocking {
-    private static final int BODY_MAX = 1 << 16;
+public final class MachinePeerApi implements PeerApi {
+    private static final Body BODY = Body.json(1 << 16);
 
     private final ClusterView cluster;
     private final MachineRequestCheck check;
@@ -34,73 +37,58 @@ public final class MachinePeerApi extends Handler.Abstract.NonBlocking {
     }
 
     @Override
-    protected void doStop() throws Exception {
-        super.doStop();
+    public void close() {
         authenticator.close();
     }
 
+    // The APIs are created when somebody asks: few do, and the library for their JSON costs each member 3 MB.
     @Override
-    public boolean handle(Request request, Response response, Callback callback) {
-        String path = Request.getPathInContext(request);
-        // Both are made when somebody asks: few do, and the library for their JSON costs each member 3 MB.
-        if (path.startsWith(MachineAdminApi.PREFIX)) {
-            String below = path.substring(MachineAdminApi.PREFIX.length());
-            serve(
-                    request,
-                    body -> new MachineAdminApi(cluster).answer(request.getMethod(), below, body),
-                    response,
-                    callback);
-        } else if (path.equals(MachineJoinApi.PATH)) {
-            serve(request, body -> new MachineJoinApi(cluster).join(body), response, callback);
+    public void addTo(Routes routes) {
+        RouteHandler admin = exchange -> respond(
+                new MachineAdminApi(cluster).answer(exchange.request().getMethod(), exchange.rest(), exchange.body()),
+                exchange);
+        routes.add(new Route("GET", MachineAdminApi.PREFIX + "*", Audience.ANYONE, Body.IGNORED), admin);
+        routes.add(new Route(Route.ANY_METHOD, MachineAdminApi.PREFIX + "*", Audience.ADMIN, BODY), admin);
+        routes.add(
+                new Route(Route.ANY_METHOD, MachineJoinApi.PATH, Audience.ADMIN, BODY),
+                exchange -> respond(new MachineJoinApi(cluster).join(exchange.body()), exchange));
+    }
+
+    @Override
+    public Set<Audience> audiences() {
+        return Set.of(Audience.ANYONE, Audience.ADMIN);
+    }
+
+    /// Only a password identifies a caller here. The certificates of members are made for another purpose.
+    @Override
+    public void identify(Exchange exchange) {
+        if (refusal(exchange).isEmpty() && exchange.request().getHeaders().contains(HttpHeader.AUTHORIZATION)) {
+            authenticator.identify(exchange);
         } else {
-            return false;
+            exchange.accept(null);
         }
-        return true;
     }
 
-    private void serve(
-            Request request,
-            Function<byte[], CompletableFuture<MachineResponse>> api,
-            Response response,
-            Callback callback) {
-        String path = Request.getPathInContext(request);
-        if (!MachineRequestCheck.isChange(request, path)) {
-            readAndAnswer(request, api, response, callback);
-            return;
-        }
-        Optional<MachineResponse> refusal = check.refusal(request, path);
-        if (refusal.isPresent()) {
-            write(refusal.get(), response, callback);
-            return;
-        }
-        authenticator.askForRoot(request, response, callback, isRoot -> {
-            if (isRoot) {
-                readAndAnswer(request, api, response, callback);
+    @Override
+    public boolean isAdmin(Exchange exchange) {
+        return refusal(exchange).isEmpty() && authenticator.isAdmin(exchange);
+    }
+
+    @Override
+    public void deny(Exchange exchange) {
+        write(refusal(exchange).orElseGet(MachineRequestCheck::unauthorized), exchange.response(), exchange.callback());
+    }
+
+    private Optional<MachineResponse> refusal(Exchange exchange) {
+        return check.refusal(exchange.request(), exchange.path());
+    }
+
+    private static void respond(CompletableFuture<MachineResponse> answer, Exchange exchange) {
+        var _ = answer.whenComplete((result, fault) -> {
+            if (fault == null) {
+                write(result, exchange.response(), exchange.callback());
             } else {
-                write(MachineRequestCheck.unauthorized(), response, callback);
-            }
-        });
-    }
-
-    private static void readAndAnswer(
-            Request request,
-            Function<byte[], CompletableFuture<MachineResponse>> api,
-            Response response,
-            Callback callback) {
-        Content.Source.asByteArrayAsync(request, BODY_MAX, new Promise.Invocable<>() {
-            @Override
-            public void succeeded(byte[] body) {
-                var _ = api.apply(body).thenAccept(result -> write(result, response, callback));
-            }
-
-            @Override
-            public void failed(Throwable fault) {
-                callback.failed(fault);
-            }
-
-            @Override
-            public InvocationType getInvocationType() {
-                return InvocationType.NON_BLOCKING;
+                exchange.callback().failed(fault);
             }
         });
     }

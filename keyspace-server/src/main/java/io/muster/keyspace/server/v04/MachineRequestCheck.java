@@ -12,11 +12,6 @@ import org.eclipse.jetty.server.Request;
 record MachineRequestCheck(boolean changeable) {
     private static final String JSON = "application/json";
 
-    /// Whether the request is a change.
-    static boolean isChange(Request request, String path) {
-        return path.equals(MachineJoinApi.PATH) || !request.getMethod().equals("GET");
-    }
-
     /// The response that rejects a request; empty when it is allowed.
     Optional<MachineResponse> refusal(Request request, String path) {
         if (!changeable) {

@@ -3,18 +3,20 @@ package io.muster.keyspace.server.web;
 import io.muster.keyspace.server.process.KeepAlive;
 import io.muster.keyspace.server.tls.ServerTls;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
-import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -24,7 +26,6 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Invocable;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
@@ -39,60 +40,31 @@ import org.slf4j.LoggerFactory;
 /// Jetty answers on a thread of its pool, which costs more than a small response. When the server's handlers
 /// never block, all work for a connection runs on its selector's thread instead. This includes responses that
 /// another thread has produced: a whole batch of them costs one wake-up.
-public final class ClientConnector extends ServerConnector {
+public final class ClientConnector extends ChannelConnector {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnector.class);
 
-    private final HttpServerSetup.SocketSource socket;
-    private final @Nullable PortUsage usage;
+    private final PortUsage usage;
+    private final boolean handshakeMayBlock;
     private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
 
     /// @param tls the TLS setup of the connections; null for plain ones
-    /// @param usage the usage of the port; null when the port has no limits
+    /// @param usage the usage of the port
     ClientConnector(
             Server server,
             HttpConfiguration http,
             HttpServerSetup.SocketSource socket,
             @Nullable ServerTls tls,
-            @Nullable PortUsage usage) {
-        super(
-                server,
-                new Resuming(server),
-                null,
-                null,
-                1,
-                -1,
-                factories(new VerbatimConnection.Factory(http, usage), tls));
-        this.socket = socket;
+            PortUsage usage) {
+        super(server, new Resuming(server), -1, socket, factories(new VerbatimConnection.Factory(http, usage), tls));
         this.usage = usage;
+        this.handshakeMayBlock = tls != null && tls.handshakeMayBlock();
         getSelectorManager().addEventListener(new Doorway(usage));
     }
 
     @Override
     protected void doStart() throws Exception {
         super.doStart();
-        if (usage != null) {
-            cutSlowClients(usage);
-        }
-    }
-
-    private static void cutIfTooSlow(EndPoint endPoint, PortUsage ofPort) {
-        if (endPoint instanceof ServedEndPoint served && served.slowClients.isTooSlow(ofPort.patience())) {
-            ofPort.clientWasTooSlow();
-            endPoint.close();
-        }
-    }
-
-    private void cutSlowClients(PortUsage ofPort) {
-        getScheduler()
-                .schedule(
-                        () -> {
-                            if (isRunning()) {
-                                getConnectedEndPoints().forEach(endPoint -> cutIfTooSlow(endPoint, ofPort));
-                                cutSlowClients(ofPort);
-                            }
-                        },
-                        ofPort.patience().toMillis(),
-                        TimeUnit.MILLISECONDS);
+        SlowClientCheck.start(this, usage);
     }
 
     private static ConnectionFactory[] factories(ConnectionFactory http, @Nullable ServerTls tls) {
@@ -110,11 +82,6 @@ public final class ClientConnector extends ServerConnector {
         } else {
             request.getComponents().getExecutor().execute(task);
         }
-    }
-
-    @Override
-    protected ServerSocketChannel openAcceptChannel() throws IOException {
-        return socket.open();
     }
 
     @Override
@@ -136,10 +103,12 @@ public final class ClientConnector extends ServerConnector {
         return endPoint;
     }
 
-    private static final class ServedEndPoint extends SocketChannelEndPoint {
+    private final class ServedEndPoint extends SocketChannelEndPoint implements SlowClientCheck.Counting {
         private final ManagedSelector selector;
         private final NewConnectionQueue newConnections;
-        private final SlowClientCheck slowClients = new SlowClientCheck(this);
+
+        // Written by the thread that writes to the client, which is one at a time.
+        private volatile long sent;
 
         ServedEndPoint(
                 SocketChannel channel,
@@ -152,6 +121,15 @@ public final class ClientConnector extends ServerConnector {
             this.newConnections = newConnections;
         }
 
+        // Jetty uses this as the host of a request without a Host header, and rejects a file path.
+        @Override
+        public @Nullable SocketAddress getLocalSocketAddress() {
+            SocketAddress local = super.getLocalSocketAddress();
+            return local instanceof UnixDomainSocketAddress
+                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
+                    : local;
+        }
+
         // The task for a connection that can be read or written.
         @Override
         public @Nullable Runnable onSelected() {
@@ -161,15 +139,24 @@ public final class ClientConnector extends ServerConnector {
             if (task == null || stays || Invocable.getInvocationType(task) != InvocationType.NON_BLOCKING) {
                 return task;
             }
+            if (handshakeMayBlock && http != null && http.getMessagesIn() == 0) {
+                return Invocable.from(InvocationType.BLOCKING, task);
+            }
             newConnections.add(task);
             return null;
         }
 
         @Override
+        public long sent() {
+            return sent;
+        }
+
+        @Override
+        @SuppressWarnings("NonAtomicVolatileUpdate")
         public boolean flush(ByteBuffer... buffers) throws IOException {
             long before = BufferUtil.remaining(buffers);
             boolean all = super.flush(buffers);
-            slowClients.sent(before - BufferUtil.remaining(buffers));
+            sent += before - BufferUtil.remaining(buffers);
             return all;
         }
 
@@ -196,16 +183,16 @@ public final class ClientConnector extends ServerConnector {
         private static final Duration PAUSE_WHEN_FULL = Duration.ofNanos(500_000);
 
         private final Semaphore room = new Semaphore(AT_ONCE);
-        private final @Nullable PortUsage usage;
+        private final PortUsage usage;
 
-        Doorway(@Nullable PortUsage usage) {
+        Doorway(PortUsage usage) {
             this.usage = usage;
         }
 
         @Override
         public void onAccepting(SelectableChannel channel) {
             try {
-                if (usage != null && usage.connections.isReached()) {
+                if (usage.connections.isReached()) {
                     Thread.sleep(PAUSE_WHEN_FULL);
                 }
                 room.acquire();

@@ -6,24 +6,32 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The first handler of a client port. It rejects requests beyond the limits, forbidden requests of web
-/// pages, and requests with a malformed path.
+/// The start of the admission path, and the only handler of an HTTP port that serves routes. It rejects surplus
+/// connections, forbidden requests of web pages and malformed paths. Other requests become an [Exchange].
 ///
-/// It never waits, and runs on the thread that serves the connection. Work that may wait goes to [#byThread].
-public abstract class EntryHandler extends Handler.Wrapper {
+/// It never waits, and runs on the thread that serves the connection.
+public class EntryHandler extends Handler.Wrapper {
+
     private static final Logger LOG = LoggerFactory.getLogger(EntryHandler.class);
 
-    private final PortUsage usage;
+    final Routes routes;
+    final PortUsage usage;
     private final AllowedHosts hosts;
     protected final Cors cors;
 
-    /// @param usage the usage of the port
+    /// The handler of a port that accepts any host name and any origin.
+    public EntryHandler(Routes routes, PortUsage usage) {
+        this(routes, usage, AllowedHosts.ANY, List.of("*"));
+    }
+
     /// @param hosts the host names that the port accepts
     /// @param corsOrigins the origins of web pages that browsers may use the port from
-    protected EntryHandler(PortUsage usage, AllowedHosts hosts, List<String> corsOrigins) {
+    protected EntryHandler(Routes routes, PortUsage usage, AllowedHosts hosts, List<String> corsOrigins) {
+        this.routes = routes;
         this.usage = usage;
         this.hosts = hosts;
         this.cors = new Cors(corsOrigins);
@@ -57,24 +65,24 @@ public abstract class EntryHandler extends Handler.Wrapper {
             PlainText.sendAndClose(400, "400 Bad Request", response, callback);
             return true;
         }
-        enter(path, request, response, callback);
+        RequestPath routed = prepare(path, request, response, callback);
+        if (routed != null) {
+            new Exchange(this, routed, request, response, callback).begin();
+        }
         return true;
     }
 
-    /// Serves a request whose body may not have arrived yet.
-    protected abstract void enter(RequestPath path, Request request, Response response, Callback callback);
+    /// Applies what holds for the whole port, such as redirects and common headers.
+    ///
+    /// @return the path to route; null if the request has been answered
+    protected @Nullable RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
+        return path;
+    }
 
-    /// Passes a request to the next handlers, on a thread that may wait.
-    protected final void byThread(Request request, Response response, Callback callback) {
-        request.getComponents().getExecutor().execute(() -> {
-            try {
-                if (!getHandler().handle(request, response, callback)) {
-                    Response.writeError(request, response, callback, 404);
-                }
-            } catch (Exception e) {
-                Response.writeError(request, response, callback, e);
-            }
-        });
+    /// Responds to a rejected request whose route has no format of its own.
+    protected void reject(Rejection rejection, Exchange exchange) {
+        PlainText.send(
+                rejection.status(), exchange.explain(rejection) + "\n", exchange.response(), exchange.callback());
     }
 
     @Override

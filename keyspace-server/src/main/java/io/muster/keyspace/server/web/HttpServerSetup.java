@@ -2,17 +2,15 @@ package io.muster.keyspace.server.web;
 
 import io.javalin.compression.CompressionStrategy;
 import io.javalin.config.JavalinConfig;
-import io.javalin.http.Context;
 import io.muster.keyspace.server.tls.ServerTls;
-import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import org.eclipse.jetty.http.HttpCompliance;
-import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -28,7 +26,6 @@ public final class HttpServerSetup {
     // Long enough for the connection pool of any client, but short enough that a stuck writer does not stay
     // forever.
     private static final Duration IDLE_MAX = Duration.ofMinutes(5);
-    private static final int HEADER_BYTES_MAX = 1 << 20;
 
     private HttpServerSetup() {}
 
@@ -38,10 +35,10 @@ public final class HttpServerSetup {
         config.startup.showOldJavalinVersionWarning = false;
         config.startup.startupWatcherEnabled = false;
         config.http.generateEtags = false;
+        // The admission path has applied the route's limit.
+        config.http.maxRequestSize = ClientLimits.MOST_REQUEST_BYTES;
         config.http.compressionStrategy = CompressionStrategy.NONE;
-        config.router.ignoreTrailingSlashes = false;
-        config.routes.exception(IOException.class, HttpServerSetup::answerBrokenBody);
-        config.routes.exception(HttpException.RuntimeException.class, HttpServerSetup::answerBrokenBody);
+        WorkerRoute.install(config);
         config.jetty.modifyHttpConfiguration(HttpServerSetup::beLenient);
         config.jetty.modifyServer(server -> {
             server.setErrorHandler(HttpServerSetup::answerError);
@@ -65,11 +62,6 @@ public final class HttpServerSetup {
         public static Listener on(ServerSocketChannel socket, @Nullable ServerTls tls) {
             return new Listener(() -> socket, tls);
         }
-    }
-
-    /// Serves on a socket that is opened as late as possible and closed with the server.
-    public static void listen(JavalinConfig config, Listener listener) {
-        config.jetty.addConnector((server, http) -> connector(server, http, listener, null));
     }
 
     /// Serves on several sockets, which share their limits.
@@ -98,28 +90,30 @@ public final class HttpServerSetup {
         }
     }
 
+    /// The HTTP protocol, within a port's limits, for a connector that also serves another protocol. The connector
+    /// needs a [SlowClientCheck].
+    public static ConnectionFactory protocol(PortUsage usage) {
+        HttpConfiguration http = new HttpConfiguration();
+        beLenient(http);
+        http.setRequestHeaderSize(usage.headerBytes());
+        return new VerbatimConnection.Factory(http, usage);
+    }
+
     // etcd parses paths itself, and serves requests with any host name.
     private static void beLenient(HttpConfiguration http) {
         http.setUriCompliance(UriCompliance.UNSAFE);
         http.setHttpCompliance(HttpCompliance.RFC7230.with(
                 "lenient", HttpCompliance.Violation.MISMATCHED_AUTHORITY, HttpCompliance.Violation.UNSAFE_HOST_HEADER));
         http.setSendServerVersion(false);
-        http.setRequestHeaderSize(HEADER_BYTES_MAX);
         // Otherwise every connection that is used again keeps some 100 KB of header values.
         http.setHeaderCacheSize(0);
     }
 
     private static ServerConnector connector(
-            Server server, HttpConfiguration http, Listener listener, @Nullable PortUsage usage) {
+            Server server, HttpConfiguration http, Listener listener, PortUsage usage) {
         ServerConnector connector = new ClientConnector(server, http, listener.socket(), listener.tls(), usage);
         connector.setIdleTimeout(IDLE_MAX.toMillis());
         return connector;
-    }
-
-    /// Responds to a body that ends early or has malformed chunks. Nothing after it can be read.
-    private static void answerBrokenBody(Exception e, Context context) {
-        context.header("Connection", "close");
-        Routes.message(context, 400, e instanceof EOFException ? "unexpected EOF" : String.valueOf(e.getMessage()));
     }
 
     /// Responds to requests that Jetty itself rejects, such as one with a malformed request line.

@@ -3,6 +3,8 @@ package io.muster.keyspace.server.web;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.admission.Body;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,10 +33,22 @@ public final class PortUsage {
     private static final int SURPLUS_LEAST = 100;
     private static final int SURPLUS_MAX = 1_000;
 
+    // The parts of the heap for responses and for large heads.
+    private static final int RESPONSE_SHARE = 8;
+    private static final int HEAD_SHARE = 32;
+
+    // A side port has few clients, and must leave the file descriptors to the client port.
+    private static final int SIDE_CONNECTIONS = 100;
+    private static final int SIDE_HEADER_BYTES = 16 << 10;
+
     final Limit connections;
+    final Limit headBytes;
     public final Limit watches;
     public final Limit pendingWrites;
     public final Limit bodyBytes;
+
+    /// The memory of responses and pages, from when they are built until their client has read them.
+    public final Limit responseBytes;
     private final ClientLimits limits;
     private final int surplusMax;
     private final AtomicInteger surplus = new AtomicInteger();
@@ -51,6 +65,12 @@ public final class PortUsage {
         this.watches = new Limit("watches", limits.watches(), meters);
         this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
         this.bodyBytes = new Limit("body-bytes", limits.bodyBytes(), meters);
+        long forResponses = Runtime.getRuntime().maxMemory() / RESPONSE_SHARE;
+        this.responseBytes = new Limit(
+                "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);
+        long forHeads = Math.max(Runtime.getRuntime().maxMemory() / HEAD_SHARE, 2L * limits.headerBytes());
+        this.headBytes = new Limit(
+                "total-header-bytes", "its limit of " + forHeads + " bytes for large headers", forHeads, meters);
         this.largeHeads = Limit.refusals("header-bytes", meters);
         this.largeBodies = Limit.refusals("request-bytes", meters);
         this.slowClients = Limit.refusals("client-timeout", meters);
@@ -62,6 +82,13 @@ public final class PortUsage {
     /// @param meters the registry for usage, limits and rejections
     public static PortUsage ofPort(ClientLimits limits, MeterRegistry meters) {
         return new PortUsage(limits.withConnections(openable(limits.connections())), meters);
+    }
+
+    /// The usage of a metrics or peer port. It shares nothing with the client port, so it serves when that is full.
+    public static PortUsage ofSidePort(Duration clientTimeout) {
+        return new PortUsage(
+                new ClientLimits(SIDE_CONNECTIONS, 0, 0, 2L * Body.DEFAULT_BYTES, SIDE_HEADER_BYTES, clientTimeout),
+                new CompositeMeterRegistry());
     }
 
     /// Responds to a request on a surplus connection, which is then closed.
@@ -79,11 +106,6 @@ public final class PortUsage {
     /// The message for a client whose surplus connection does not speak HTTP/1.1; empty when it has a place.
     public Optional<String> refusal(Connection connection) {
         return surplusOfOthers.contains(connection) ? Optional.of(connections.refusal()) : Optional.empty();
-    }
-
-    /// The message when there is no room for a request's body.
-    public String bodyRefusal() {
-        return bodyBytes.refusal();
     }
 
     /// Counts a surplus connection, which stays open until it is rejected; false when there are too many even
@@ -122,7 +144,8 @@ public final class PortUsage {
         return limits.headerBytes();
     }
 
-    Duration patience() {
+    /// The client timeout.
+    public Duration patience() {
         return limits.patience();
     }
 
@@ -130,7 +153,7 @@ public final class PortUsage {
         largeBodies.increment();
     }
 
-    void clientWasTooSlow() {
+    public void clientWasTooSlow() {
         slowClients.increment();
     }
 

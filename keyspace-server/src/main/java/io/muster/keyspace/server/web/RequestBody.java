@@ -1,57 +1,40 @@
 package io.muster.keyspace.server.web;
 
+import io.muster.admission.Reservation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.Request;
-import org.eclipse.jetty.server.Response;
+import org.jspecify.annotations.Nullable;
 
 /// The reader of a request's body as it arrives. It needs no thread, and has a limit of its own and one for
 /// all bodies together.
 public final class RequestBody implements Runnable {
-    /// The reason why a body was not read completely.
-    public enum Fault {
-        /// It exceeds the limit of one request.
-        TOO_LARGE,
-        /// There is no room for it next to the bodies of other requests.
-        NO_ROOM,
-        /// The client disconnected or broke the protocol.
-        BROKEN
-    }
-
-    /// The receiver of the outcome. Exactly one of its methods is called, once.
-    public interface Reader {
-        void onBody(byte[] body);
-
-        /// Answers the request; the connection is then closed.
-        void onFault(Fault fault);
-    }
-
-    private static final int SMALL_BYTES = 8 << 10;
+    static final int SMALL_BYTES = 8 << 10;
     private static final int TURN_BYTES = 32 << 10;
 
+    private final Exchange exchange;
     private final Request request;
-    private final Response response;
     private final int maxBytes;
     private final PortUsage usage;
-    private final Reader reader;
-    private final AtomicLong taken = new AtomicLong();
-    private final boolean counted;
+    private final boolean keep;
+    private final @Nullable Reservation taken;
     private final Bytes bytes;
+    private long received;
 
-    private RequestBody(Request request, Response response, int maxBytes, PortUsage usage, Reader reader) {
-        this.request = request;
-        this.response = response;
-        this.maxBytes = maxBytes;
-        this.usage = usage;
-        this.reader = reader;
+    private RequestBody(Exchange exchange, boolean keep) {
+        this.exchange = exchange;
+        this.request = exchange.request();
+        this.maxBytes = exchange.route().body().maxBytes();
+        this.usage = exchange.usage();
+        this.keep = keep;
         // Small bodies are limited by the number of connections.
-        this.counted = request.getLength() < 0 || request.getLength() > SMALL_BYTES;
+        boolean counted = keep && (request.getLength() < 0 || request.getLength() > SMALL_BYTES);
+        this.taken = counted ? usage.bodyBytes.reserve() : null;
         this.bytes = new Bytes(request.getComponents().getByteBufferPool());
     }
 
@@ -60,15 +43,18 @@ public final class RequestBody implements Runnable {
     }
 
     /// Starts to read. The body's size counts until the request is answered.
-    public static void read(Request request, Response response, int maxBytes, PortUsage usage, Reader reader) {
-        RequestBody body = new RequestBody(request, response, maxBytes, usage, reader);
-        if (request.getLength() > maxBytes) {
-            usage.bodyWasTooLarge();
-            body.giveUp(Fault.TOO_LARGE);
+    ///
+    /// @param keep false to discard the bytes
+    static void read(Exchange exchange, boolean keep) {
+        RequestBody body = new RequestBody(exchange, keep);
+        if (body.request.getLength() > body.maxBytes) {
+            body.usage.bodyWasTooLarge();
+            body.giveUp(Rejection.TOO_LARGE);
             return;
         }
-        if (body.counted) {
-            Request.addCompletionListener(request, _ -> usage.bodyBytes.leave(body.taken.getAndSet(0)));
+        Reservation taken = body.taken;
+        if (taken != null) {
+            Request.addCompletionListener(body.request, _ -> taken.close());
         }
         body.run();
     }
@@ -77,31 +63,31 @@ public final class RequestBody implements Runnable {
     /// this reads, other clients of the same thread get a turn after a while.
     @Override
     public void run() {
-        int turn = bytes.size();
-        while (bytes.size() - turn < TURN_BYTES) {
+        long turn = received;
+        while (received - turn < TURN_BYTES) {
             Content.Chunk chunk = request.read();
             if (chunk == null) {
                 request.demand(this);
                 return;
             }
             if (Content.Chunk.isFailure(chunk)) {
-                giveUp(Fault.BROKEN);
+                giveUp(Rejection.BROKEN);
                 return;
             }
             boolean room = take(chunk.getByteBuffer());
             boolean last = chunk.isLast();
             chunk.release();
             if (!room) {
-                giveUp(Fault.NO_ROOM);
+                giveUp(Rejection.NO_ROOM);
                 return;
             }
-            if (bytes.size() > maxBytes) {
+            if (received > maxBytes) {
                 usage.bodyWasTooLarge();
-                giveUp(Fault.TOO_LARGE);
+                giveUp(Rejection.TOO_LARGE);
                 return;
             }
             if (last) {
-                reader.onBody(bytes.take());
+                exchange.bodyArrived(bytes.take());
                 return;
             }
         }
@@ -109,20 +95,22 @@ public final class RequestBody implements Runnable {
     }
 
     // Unread bytes would be taken for the next request.
-    private void giveUp(Fault fault) {
+    private void giveUp(Rejection rejection) {
         bytes.close();
-        response.getHeaders().put(HttpHeader.CONNECTION, "close");
-        reader.onFault(fault);
+        exchange.response().getHeaders().put(HttpHeader.CONNECTION, "close");
+        exchange.reject(rejection);
     }
 
     private boolean take(ByteBuffer buffer) {
-        if (counted) {
-            if (!usage.bodyBytes.enter(buffer.remaining())) {
-                return false;
-            }
-            taken.addAndGet(buffer.remaining());
+        // A chunked body may turn out to be small.
+        long counted = received > SMALL_BYTES ? received : 0;
+        received += buffer.remaining();
+        if (taken != null && received > SMALL_BYTES && !taken.grow(received - counted)) {
+            return false;
         }
-        bytes.add(buffer);
+        if (keep) {
+            bytes.add(buffer);
+        }
         return true;
     }
 
@@ -138,10 +126,6 @@ public final class RequestBody implements Runnable {
 
         Bytes(ByteBufferPool pool) {
             this.pool = pool;
-        }
-
-        int size() {
-            return size;
         }
 
         void add(ByteBuffer part) {

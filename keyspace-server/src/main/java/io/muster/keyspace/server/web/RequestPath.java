@@ -3,6 +3,7 @@ package io.muster.keyspace.server.web;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.web.PercentEncoding.MalformedEscape;
 import io.muster.keyspace.wire.Utf8;
+import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /// The decoded path of a request. An encoded slash is a separator like any other.
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param decoded the path as the client sent it, decoded; starts with a slash
 public record RequestPath(String decoded) {
     private static final String UNESCAPED = "-_.~$&+,/:;=@";
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     /// Decodes a path from the request line.
     ///
@@ -49,7 +51,7 @@ public record RequestPath(String decoded) {
             if (c < 0x80 && (Character.isLetterOrDigit(c) || UNESCAPED.indexOf(c) >= 0)) {
                 location.append(c);
             } else {
-                location.append("%%%02X".formatted((int) c));
+                HEX.toHexDigits(location.append('%'), b);
             }
         }
         return location.toString();

@@ -1,81 +1,81 @@
 package io.muster.keyspace.server.web;
 
-import java.time.Duration;
+import io.muster.admission.ProgressCheck;
+import io.muster.admission.ProgressCheck.Awaiting;
+import io.muster.admission.ProgressCheck.Sample;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.io.AbstractEndPoint;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
 
-/// The search for clients that hardly send or receive. It stores nothing per request: periodic looks show the
-/// clients that made no progress.
-final class SlowClientCheck {
-    private static final long BYTES_PER_SECOND_MIN = 100;
+/// Disconnects a connector's clients that fail their [ProgressCheck].
+public final class SlowClientCheck {
 
-    private enum Busy {
-        WITH_A_HEAD,
-        WITH_A_BODY,
-        ELSEWHERE
+    /// An end point that counts the bytes that its client has accepted. On any other, a response must be sent within
+    /// the client timeout.
+    interface Counting {
+        long sent();
     }
 
-    /// The state of a connection at one time.
-    ///
-    /// @param requests the number of requests with a complete head
-    /// @param writing whether sent bytes waited for the client to read them
-    private record Look(Busy busy, long requests, long received, boolean writing, long sent) {
-        static final Look NONE = new Look(Busy.ELSEWHERE, 0, 0, false, 0);
+    private final Connector connector;
+    private final PortUsage usage;
+    private Map<EndPoint, ProgressCheck> checks = new HashMap<>();
+
+    private SlowClientCheck(Connector connector, PortUsage usage) {
+        this.connector = connector;
+        this.usage = usage;
     }
 
-    private final AbstractEndPoint endPoint;
-    private Look last = Look.NONE;
-
-    // Written by the thread that writes to the client, which is one at a time.
-    private volatile long sent;
-
-    SlowClientCheck(AbstractEndPoint endPoint) {
-        this.endPoint = endPoint;
+    /// Checks a started connector until it stops.
+    public static void start(Connector connector, PortUsage usage) {
+        new SlowClientCheck(connector, usage).schedule();
     }
 
-    /// Adds bytes that the client has read.
-    @SuppressWarnings("NonAtomicVolatileUpdate")
-    void sent(long bytes) {
-        sent += bytes;
+    private void schedule() {
+        connector.getScheduler().schedule(this::sweep, usage.patience().toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /// Whether the client has been too slow since the last call. For one thread only.
-    ///
-    /// @param time the time since the last call
-    boolean isTooSlow(Duration time) {
-        Look before = last;
-        last = look();
-        long least = BYTES_PER_SECOND_MIN * time.toMillis() / 1_000;
-        boolean same = last.busy == before.busy && last.requests == before.requests;
-        boolean sends =
-                switch (last.busy) {
-                    case WITH_A_HEAD -> !same;
-                    case WITH_A_BODY -> !same || last.received - before.received >= least;
-                    case ELSEWHERE -> true;
-                };
-        boolean takes = !last.writing || !before.writing || last.sent - before.sent >= least;
-        return !sends || !takes;
+    private void sweep() {
+        if (!connector.isRunning()) {
+            return;
+        }
+        Map<EndPoint, ProgressCheck> before = checks;
+        checks = new HashMap<>();
+        for (EndPoint endPoint : connector.getConnectedEndPoints()) {
+            ProgressCheck check = checks.computeIfAbsent(
+                    endPoint, _ -> before.containsKey(endPoint) ? before.get(endPoint) : new ProgressCheck());
+            if (check.isTooSlow(sample(endPoint), usage.patience())) {
+                usage.clientWasTooSlow();
+                endPoint.close();
+            }
+        }
+        schedule();
     }
 
-    private Look look() {
-        boolean writing = endPoint.getWriteFlusher().isPending();
+    private static Sample sample(EndPoint endPoint) {
+        boolean writing = endPoint instanceof AbstractEndPoint socket
+                && socket.getWriteFlusher().isPending();
+        long sent = endPoint instanceof Counting counting ? counting.sent() : 0;
         VerbatimConnection http = VerbatimConnection.on(endPoint);
         if (http == null) {
-            return new Look(Busy.ELSEWHERE, 0, 0, writing, sent);
+            return new Sample(Awaiting.NOTHING, 0, 0, writing, sent);
         }
-        return new Look(busy(http), http.getMessagesIn(), http.getBytesIn(), writing, sent);
+        return new Sample(awaiting(http), http.getMessagesIn(), http.getBytesIn(), writing, sent);
     }
 
     // A client that has sent nothing yet counts as sending its first head.
-    private static Busy busy(VerbatimConnection http) {
+    private static Awaiting awaiting(VerbatimConnection http) {
         HttpParser parser = http.getParser();
         if (parser.inContentState()) {
             // The parser stays in this state until a handler reads the body, even an empty or complete one. The client
             // is only late if bytes are outstanding and the server is waiting for them.
             boolean outstanding = parser.isChunking() || parser.getContentRead() < parser.getContentLength();
-            return outstanding && http.isFillInterested() ? Busy.WITH_A_BODY : Busy.ELSEWHERE;
+            return outstanding && http.isFillInterested() ? Awaiting.BODY : Awaiting.NOTHING;
         }
         boolean idle = parser.isStart() && http.getMessagesIn() > 0;
-        return parser.inHeaderState() && !idle ? Busy.WITH_A_HEAD : Busy.ELSEWHERE;
+        return parser.inHeaderState() && !idle ? Awaiting.HEAD : Awaiting.NOTHING;
     }
 }

@@ -40,17 +40,18 @@ final class VerbatimConnection extends HttpConnection {
     private String host = "";
     private @Nullable HttpField hostField;
 
-    private final @Nullable PortUsage usage;
+    private final PortUsage usage;
+
+    private final HeadMemory head;
 
     // Written when the connection is opened, before anything is read.
     private Place place = Place.NONE;
 
-    /// @param usage the usage of the port, which this connection counts towards; null when the port has no
-    ///     limits
-    VerbatimConnection(
-            HttpConfiguration configuration, Connector connector, EndPoint endPoint, @Nullable PortUsage usage) {
+    /// @param usage the usage of the port, which this connection counts towards
+    VerbatimConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint, PortUsage usage) {
         super(configuration, connector, endPoint);
         this.usage = usage;
+        this.head = new HeadMemory(usage.headBytes, usage.connections.used());
     }
 
     /// The HTTP connection on an end point, with or without TLS; null when there is none yet.
@@ -79,16 +80,14 @@ final class VerbatimConnection extends HttpConnection {
 
     @Override
     public void onOpen() {
-        if (usage != null) {
-            if (usage.connections.enter()) {
-                place = Place.TAKEN;
-            } else if (usage.beginSurplus()) {
-                place = Place.SURPLUS;
-                getEndPoint().setIdleTimeout(SURPLUS_IDLE_MAX.toMillis());
-            } else {
-                getEndPoint().close();
-                return;
-            }
+        if (usage.connections.enter()) {
+            place = Place.TAKEN;
+        } else if (usage.beginSurplus()) {
+            place = Place.SURPLUS;
+            getEndPoint().setIdleTimeout(SURPLUS_IDLE_MAX.toMillis());
+        } else {
+            getEndPoint().close();
+            return;
         }
         super.onOpen();
     }
@@ -96,22 +95,31 @@ final class VerbatimConnection extends HttpConnection {
     @Override
     public void onClose(@Nullable Throwable cause) {
         super.onClose(cause);
-        if (usage != null) {
-            switch (place) {
-                case NONE -> {}
-                case TAKEN -> usage.connections.leave();
-                case SURPLUS -> usage.endSurplus();
-            }
-            place = Place.NONE;
+        switch (place) {
+            case NONE -> {}
+            case TAKEN -> usage.connections.leave();
+            case SURPLUS -> usage.endSurplus();
+        }
+        place = Place.NONE;
+        head.close();
+    }
+
+    @Override
+    public void onFillable() {
+        super.onFillable();
+        // A line that is still incomplete.
+        if (getParser().inHeaderState() && !head.covers(getParser().getHeaderLength())) {
+            getEndPoint().close();
         }
     }
 
     /// Lets another connection with the same client count instead of this one.
     void passPlaceTo(Connection next) {
-        if (usage != null && place != Place.NONE) {
+        if (place != Place.NONE) {
             usage.passPlaceTo(next, place == Place.SURPLUS);
             place = Place.NONE;
         }
+        head.close();
     }
 
     String target() {
@@ -121,6 +129,7 @@ final class VerbatimConnection extends HttpConnection {
     @Override
     protected HttpStreamOverHTTP1 newHttpStream(String method, String uri, HttpVersion version) {
         target = uri;
+        head.begin(uri);
         // Jetty treats CONNECT as a request for a tunnel. Here it is one of the rejected methods.
         boolean tunnel = HttpMethod.CONNECT.is(method);
         return new Lenient(tunnel ? "TUNNEL" : method, tunnel ? HARMLESS : acceptable(method, uri), version);
@@ -152,10 +161,10 @@ final class VerbatimConnection extends HttpConnection {
 
     /// The factory of these connections.
     static final class Factory extends HttpConnectionFactory {
-        private final @Nullable PortUsage usage;
+        private final PortUsage usage;
 
-        /// @param usage the usage of the port; null when the port has no limits
-        Factory(HttpConfiguration configuration, @Nullable PortUsage usage) {
+        /// @param usage the usage of the port
+        Factory(HttpConfiguration configuration, PortUsage usage) {
             super(configuration);
             this.usage = usage;
         }
@@ -179,7 +188,21 @@ final class VerbatimConnection extends HttpConnection {
         }
 
         @Override
+        public Runnable headerComplete() {
+            requireRoom();
+            return super.headerComplete();
+        }
+
+        private void requireRoom() {
+            if (!head.covers(getParser().getHeaderLength())) {
+                throw new HttpException.RuntimeException(503, usage.headBytes.refusal());
+            }
+        }
+
+        @Override
         public void parsedHeader(HttpField field) {
+            head.addField();
+            requireRoom();
             if (field.getHeader() != HttpHeader.HOST) {
                 super.parsedHeader(field);
                 return;

@@ -1,5 +1,8 @@
 /// HTTP as any port of ours speaks it: connections, requests, bodies and limits. Knows no keys.
 ///
+/// Every request takes one path: `EntryHandler` finds its route among the port's `Routes`, and its `Exchange` applies
+/// what the route has declared.
+///
 /// No thread waits for a client. The thread that selects a connection also serves it (`ClientConnector`), and
 /// bodies are read as they arrive (`RequestBody`). `PortUsage` holds everything that a port has taken on
 /// against a limit; anything beyond is answered 503 at once. Clients that were there before a flood are

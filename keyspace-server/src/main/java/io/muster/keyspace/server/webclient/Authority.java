@@ -32,6 +32,16 @@ public record Authority(String host, int port) {
         return Optional.of(new Authority(named.group(1), port == null ? -1 : Integer.parseInt(port)));
     }
 
+    /// Whether the URL names a Unix socket. As in etcd, `unix://host:port` is the file `host:port`.
+    public static boolean isUnix(URI url) {
+        return "unix".equals(url.getScheme()) || "unixs".equals(url.getScheme());
+    }
+
+    /// Whether the URL requires TLS.
+    public static boolean isSecure(URI url) {
+        return "https".equalsIgnoreCase(url.getScheme()) || "unixs".equals(url.getScheme());
+    }
+
     /// The port of the URL, or the default port of its scheme.
     public int port(boolean secure) {
         return port >= 0 ? port : secure ? 443 : 80;

@@ -20,4 +20,9 @@ final class LazyTls extends SslContextFactory.Client {
     public SSLEngine newSSLEngine(String host, int port) {
         return tls.engine(host, port);
     }
+
+    @Override
+    public SSLEngine newSSLEngine() {
+        return tls.unixSocketEngine();
+    }
 }

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +158,7 @@ public final class WebClient implements AutoCloseable {
         URI url = request.url();
         Authority authority = Authority.of(url)
                 .orElseThrow(() -> new IllegalArgumentException("the URL '" + url + "' names no host"));
-        boolean secure = "https".equalsIgnoreCase(url.getScheme());
+        boolean secure = Authority.isSecure(url);
         String path = url.getRawPath() == null || url.getRawPath().isEmpty() ? "/" : url.getRawPath();
         Request jetty = client().newRequest(ANYWHERE)
                 .scheme(secure ? "https" : "http")
@@ -171,6 +173,9 @@ public final class WebClient implements AutoCloseable {
                     }
                     request.headers().forEach(headers::put);
                 });
+        if (Authority.isUnix(url)) {
+            jetty.transport(new Transport.TCPUnix(Path.of(url.getAuthority())));
+        }
         if (!request.method().equals("GET") && !request.method().equals("HEAD")) {
             jetty.body(new BytesRequestContent((String) null, request.body().getBytes(StandardCharsets.UTF_8)));
         }

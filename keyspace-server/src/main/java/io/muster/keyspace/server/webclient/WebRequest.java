@@ -54,6 +54,10 @@ public record WebRequest(
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
+        if (Authority.isUnix(target)) {
+            // A server must not send this client to a local socket.
+            return Optional.empty();
+        }
         return Optional.of(
                 changesMethod && !method.equals("HEAD")
                         ? new WebRequest("GET", target, Map.of(), "", limit)

@@ -227,6 +227,7 @@ class ConsoleTest {
             String page = get("/keys" + directory + "?changes=all").body();
             assertTrue(page.contains("good-morning"), page);
             assertFalse(page.contains("correct-horse") || page.contains("db/password"), page);
+            assertFalse(page.contains("1 key"), "the size of a directory that the visitor may not list");
         }
     }
 

@@ -88,6 +88,28 @@ class HealthTest {
     }
 
     @Test
+    void hungEngineFailsTheLivenessChecks() throws Exception {
+        server.stallEngine(Duration.ofSeconds(29));
+        assertEquals(200, get("/livez").statusCode());
+
+        server.stallEngine(Duration.ofSeconds(31));
+
+        HttpResponse<String> live = get("/livez");
+        assertEquals(503, live.statusCode());
+        assertEquals("[-]serializable_read failed: the Raft engine has made no progress for 31 s\n", live.body());
+        assertEquals(503, get("/readyz").statusCode());
+        assertEquals(503, get("/health?serializable=true").statusCode());
+    }
+
+    @Test
+    void memberWithoutSpaceStaysReadyForDeletes() throws Exception {
+        server.serveFrom(new DiskReport(Duration.ofMinutes(5), 0, NO_SPACE));
+
+        assertEquals(200, get("/livez").statusCode());
+        assertEquals(200, get("/readyz").statusCode());
+    }
+
+    @Test
     void aPortForMonitoringServesNoKeys() throws Exception {
         ServerSocketChannel socket = ServerSocketChannel.open();
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -49,6 +49,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private final String url;
     private final ClientApi api;
     private volatile long leaderId = ID;
+    private volatile Duration engineStall = Duration.ZERO;
     private volatile DiskReport disk = new DiskReport(Duration.ZERO, 1L << 40, null);
 
     private LocalServer(ManualClock clock, ClientSettings settings) throws IOException {
@@ -131,6 +132,15 @@ public final class LocalServer implements AutoCloseable, MemberView {
     /// From now on the disk is like that.
     void serveFrom(DiskReport report) {
         disk = report;
+    }
+
+    void stallEngine(Duration time) {
+        engineStall = time;
+    }
+
+    @Override
+    public Duration engineStall() {
+        return engineStall;
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.api.WireClient.Answer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,25 @@ class OperatorsPathsTest {
             assertEquals(200, ask(server, "GET", THREADS, "root:secret", "").status());
             assertTrue(
                     ask(server, "GET", "/debug/vars", "root:secret", "").body().contains("cmdline"));
+        }
+    }
+
+    @Test
+    void aHeaderCannotTurnAPublicReadIntoAChange() throws IOException {
+        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT);
+                WireClient client = new WireClient(server.uri(""))) {
+            ask(server, "PUT", "/v2/auth/users/root", "", "{\"user\":\"root\",\"password\":\"secret\"}");
+            assertEquals(200, ask(server, "PUT", "/v2/auth/enable", "", "").status());
+
+            for (String path : List.of("/v2/auth/enable", "/v2/members", "/v2/members/1234")) {
+                String read = client.exchange("GET", path).body();
+                for (String name : List.of("X-HTTP-Method-Override", "x-http-method-override")) {
+                    client.send(
+                            "GET " + path + " HTTP/1.1\r\nHost: h\r\n" + (name + ": DELETE\r\n").repeat(2) + "\r\n");
+                    assertEquals(read, client.answer("GET").body(), path);
+                }
+            }
+            assertTrue(server.access().enabled());
         }
     }
 

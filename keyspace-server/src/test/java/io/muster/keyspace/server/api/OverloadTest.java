@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -143,6 +144,40 @@ class OverloadTest {
         assertEquals(201, first.answer("PUT").status());
         eventually("room", yes(() -> metric(other, "muster_limit_used{limit=\"body-bytes\"}") == 0));
         assertEquals(201, other.exchange("PUT", "/v2/keys/b", large).status());
+    }
+
+    @Test
+    void watchesAndSmallChunkedBodiesDoNotCountAsBodies() throws Exception {
+        LocalServer server = start(new ClientLimits(100, 10, 10, 5, 1 << 20, NEVER));
+        WireClient watch = client(server);
+        watch.send(
+                "GET /v2/keys/w?wait=true HTTP/1.1\r\nHost: h\r\nContent-Length: 60000\r\n\r\n" + "x".repeat(60_000));
+        assertEquals(200, watch.head().status());
+
+        WireClient writer = client(server);
+        String head = "PUT /v2/keys/w HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n";
+        writer.send(head + "7\r\nvalue=1\r\n0\r\n\r\n");
+        assertEquals(201, writer.answer("PUT").status());
+        writer.send(head + "2001\r\n" + "x".repeat(0x2001));
+        assertEquals(503, writer.answer("PUT").status());
+    }
+
+    @Test
+    void anUnreadResponseHoldsNoWorker() throws Exception {
+        LocalServer server = start(WIDE);
+        // Each character becomes six in the response, which then exceeds the socket's buffers.
+        String role = "{\"role\":\"r\",\"permissions\":{\"kv\":{\"read\":[\"/" + "<".repeat(1_000_000) + "\"]}}}";
+        assertEquals(
+                201, client(server).exchange("PUT", "/v2/auth/roles/r", role).status());
+
+        for (String path : List.of("/v2/auth/roles", "/v2/auth/roles/r")) {
+            WireClient reader = client(server);
+            reader.send("GET " + path + " HTTP/1.1\r\nHost: h\r\n\r\n");
+            assertEquals(200, reader.head().status());
+        }
+        eventually("the workers to be free", () -> Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .noneMatch(frame -> frame.getClassName().endsWith(".HttpOutput")));
     }
 
     @Test

@@ -18,7 +18,8 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages());
+                DEFAULT.pages(),
+                true);
     }
 
     static ClientSettings withMaxRequestBytes(int bytes) {
@@ -30,7 +31,8 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages());
+                DEFAULT.pages(),
+                true);
     }
 
     static ClientSettings withCorsOrigins(List<String> origins) {
@@ -42,7 +44,8 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages());
+                DEFAULT.pages(),
+                true);
     }
 
     static ClientSettings within(ClientLimits limits) {
@@ -54,7 +57,8 @@ final class TestSettings {
                 limits,
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                DEFAULT.pages());
+                DEFAULT.pages(),
+                true);
     }
 
     static ClientSettings withProfiles() {
@@ -66,7 +70,8 @@ final class TestSettings {
                 DEFAULT.limits(),
                 true,
                 DEFAULT.fleetLock(),
-                DEFAULT.pages());
+                DEFAULT.pages(),
+                true);
     }
 
     static ClientSettings withFleetLock() {
@@ -78,7 +83,8 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 true,
-                DEFAULT.pages());
+                DEFAULT.pages(),
+                true);
     }
 
     static ClientSettings withoutPages() {
@@ -90,6 +96,7 @@ final class TestSettings {
                 DEFAULT.limits(),
                 DEFAULT.profiles(),
                 DEFAULT.fleetLock(),
-                false);
+                false,
+                true);
     }
 }

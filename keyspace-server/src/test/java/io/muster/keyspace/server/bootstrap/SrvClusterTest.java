@@ -35,6 +35,17 @@ class SrvClusterTest {
     }
 
     @Test
+    void serviceNameSelectsOtherRecords() {
+        dns.with(PLAIN, 0, "localhost", 2380).with("_etcd-server-prod._tcp.example.com", 0, "localhost", 2381);
+
+        assertEquals(
+                "here=http://localhost:2381",
+                SrvCluster.lookUp(
+                                "example.com", "prod", "token", "here", List.of("http://localhost:2381"), notices::add)
+                        .format());
+    }
+
+    @Test
     void idsFollowFromTheUrlsInTheRecordsAndTheToken() {
         dns.with(PLAIN, 0, "localhost", 2380);
 
@@ -96,7 +107,7 @@ class SrvClusterTest {
     }
 
     private InitialCluster lookUp(String peerUrl) {
-        return SrvCluster.lookUp("example.com", "token", "here", List.of(peerUrl), notices::add);
+        return SrvCluster.lookUp("example.com", "", "token", "here", List.of(peerUrl), notices::add);
     }
 
     private String refusal(String peerUrl) {

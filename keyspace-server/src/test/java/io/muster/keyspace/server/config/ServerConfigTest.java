@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.process.StartFailure;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -105,6 +106,15 @@ class ServerConfigTest {
     }
 
     @Test
+    void aSnapshotCountThatTheEngineCannotAllocateIsReduced() throws StartFailure {
+        ServerConfig config = parse("--snapshot-count=2147483647");
+        assertEquals(1_000_000, config.raft().snapshotCount());
+        assertEquals(
+                List.of("--snapshot-count=2147483647 is reduced to the maximum of 1000000"),
+                config.logging().warnings());
+    }
+
+    @Test
     void dialectAndHistoryAreThoseOf23UnlessToldOtherwise() throws StartFailure {
         assertEquals(Dialect.V2_3, parse().dialect());
         assertEquals(
@@ -157,12 +167,9 @@ class ServerConfigTest {
         assertEquals(List.of("http://10.0.0.1:4001"), config.clientUrls());
         assertEquals(
                 "http://:4001", config.addresses().listenClients().getFirst().text());
-        assertTrue(config.addresses()
-                .listenClients()
-                .getFirst()
-                .socketAddress()
-                .getAddress()
-                .isAnyLocalAddress());
+        assertEquals(
+                new InetSocketAddress(4001),
+                config.addresses().listenClients().getFirst().socketAddress());
         assertEquals(List.of("http://10.0.0.1:7001"), config.peerUrls());
         assertEquals(
                 "http://10.0.0.2:7001",

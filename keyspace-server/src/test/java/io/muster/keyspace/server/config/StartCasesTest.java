@@ -46,6 +46,7 @@ class StartCasesTest {
             return switch (Invocation.of(words, variables)) {
                 case Invocation.Print print ->
                     "prints " + print.text().lines().findFirst().orElse("");
+                case Invocation.Check check -> "checks " + check.config().name();
                 case Invocation.Serve serve -> String.join("\n", describe(serve.config()));
             };
         } catch (StartFailure failure) {

@@ -213,7 +213,7 @@ class FollowedMemberTest {
     }
 
     private static void prepare(Path dataDir) {
-        Takeover.prepare(new DataSettings(dataDir, null, Retention.DEFAULT, 0), "m", false);
+        Takeover.prepare(new DataSettings(dataDir, null, Retention.DEFAULT, 0), "m", false, _ -> {});
     }
 
     private static StoreImage stored(Path dataDir) {

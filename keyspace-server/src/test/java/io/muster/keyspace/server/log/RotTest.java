@@ -41,7 +41,7 @@ class RotTest {
             int offset = random.nextInt((int) disk.open(file).size());
             disk.file(file).rot(offset, (byte) (1 << random.nextInt(8)));
             String spoilt = "seed " + SEED + ": " + file + " at " + offset;
-            try (DataDir dataDir = dataDir();
+            try (MemberFiles dataDir = dataDir();
                     Storage storage = open(dataDir, disk)) {
                 assertAllIsThere(storage, spoilt);
             } catch (UnusableDataDir e) {
@@ -61,7 +61,7 @@ class RotTest {
         for (String name : disk.list(wal)) {
             disk.delete(wal.resolve(name));
         }
-        try (DataDir dataDir = dataDir()) {
+        try (MemberFiles dataDir = dataDir()) {
             String refusal = String.valueOf(assertThrows(UnusableDataDir.class, () -> open(dataDir, disk))
                     .getMessage());
             assertTrue(refusal.contains(wal.toString()) && refusal.contains("--wal-dir"), refusal);
@@ -71,7 +71,7 @@ class RotTest {
     /// Each snapshot's state is its index; the last thing in the log is what any member notes down within a moment.
     private SimulatedDisk written() throws IOException {
         SimulatedDisk disk = new SimulatedDisk();
-        try (DataDir dataDir = dataDir();
+        try (MemberFiles dataDir = dataDir();
                 Storage storage = open(dataDir, disk)) {
             storage.log().append(new LogRecord.Vote(3, 7));
             for (long index = 1; index <= ENTRIES; index++) {
@@ -115,12 +115,12 @@ class RotTest {
         return ("value " + index + " ").repeat(20).getBytes(StandardCharsets.US_ASCII);
     }
 
-    private DataDir dataDir() {
+    private MemberFiles dataDir() {
         MemberInfo self = new MemberInfo(7, "m7", List.of(), List.of());
-        return DataDir.open(root, null, new MemberIdentity(0xC1, 7, List.of(self)));
+        return new SimulatedFiles(root.resolve("member")).open(new MemberIdentity(0xC1, 7, List.of(self)));
     }
 
-    private static Storage open(DataDir dataDir, SimulatedDisk disk) {
+    private static Storage open(MemberFiles dataDir, SimulatedDisk disk) {
         return Storage.open(dataDir, disk, new SegmentSizes(4096, 8192), new Retention(2, 1));
     }
 }

@@ -69,6 +69,10 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public void force() {}
 
+    // The simulated log has one location, so there is none to save.
+    @Override
+    public void logOpened() {}
+
     @Override
     public void close() {}
 }

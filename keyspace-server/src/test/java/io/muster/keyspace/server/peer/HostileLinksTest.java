@@ -3,6 +3,7 @@ package io.muster.keyspace.server.peer;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.keyspace.fixture.CapturedErrors;
@@ -10,11 +11,16 @@ import io.muster.keyspace.fixture.HostileClient;
 import io.muster.keyspace.fixture.Mutator;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.testing.Ports;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +39,7 @@ class HostileLinksTest {
         Mutator mutator = new Mutator(3);
         HostileClient client = new HostileClient(URL, List.of(), mutator);
         try (CapturedErrors errors = new CapturedErrors();
-                PeerLinks _ = peers()) {
+                PeerLinks _ = peers(Duration.ofMinutes(10))) {
             for (int round = 0; round < Mutator.rounds(ROUNDS); round++) {
                 byte[] sent = mutator.spoil(link(mutator));
                 String about = "round " + round + ": " + HexFormat.of().formatHex(sent);
@@ -43,6 +49,56 @@ class HostileLinksTest {
             }
             assertEquals(
                     "" + (char) Hello.WELCOME + (char) LinkAcknowledgements.ACKNOWLEDGEMENT, client.exchange(hello()));
+        }
+    }
+
+    @Test
+    void anIncompleteHelloIsDisconnected() throws Exception {
+        try (PeerLinks _ = peers(Duration.ofMillis(250));
+                Socket socket = connect()) {
+            socket.getOutputStream().write(hello(), 0, 9);
+
+            assertDisconnected(socket);
+        }
+    }
+
+    @Test
+    void silentClientsMakeRoomForAMemberAndDoNotEndItsLink() throws Exception {
+        List<Socket> silent = new ArrayList<>();
+        try (PeerLinks _ = peers(Duration.ofMinutes(10));
+                Socket earlier = connect()) {
+            earlier.getOutputStream().write(hello());
+            assertEquals(Hello.WELCOME, earlier.getInputStream().readNBytes(2)[0]);
+            for (int i = 0; i < ProtocolDetector.OPENING_MAX + 10; i++) {
+                silent.add(connect());
+            }
+
+            assertDisconnected(silent.getFirst());
+            try (Socket later = connect()) {
+                later.getOutputStream().write(hello());
+                assertEquals(Hello.WELCOME, later.getInputStream().read());
+            }
+            earlier.setSoTimeout(1);
+            assertThrows(SocketTimeoutException.class, earlier.getInputStream()::read);
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
+    }
+
+    private static Socket connect() throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT);
+        // Below Jetty's idle timeout, which would also end a silent connection.
+        socket.setSoTimeout(25_000);
+        return socket;
+    }
+
+    private static void assertDisconnected(Socket socket) throws IOException {
+        try {
+            assertEquals(-1, socket.getInputStream().read());
+        } catch (SocketException _) {
+            // Reset, because the server had not read everything.
         }
     }
 
@@ -63,7 +119,7 @@ class HostileLinksTest {
                 .array();
     }
 
-    private static PeerLinks peers() {
+    private static PeerLinks peers(Duration clientTimeout) {
         List<MemberInfo> members = List.of(
                 new MemberInfo(1, "a", List.of(URL.toString()), List.of()),
                 new MemberInfo(2, "b", List.of("http://127.0.0.1:1"), List.of()));
@@ -72,7 +128,7 @@ class HostileLinksTest {
                 new PeerSettings(
                         CLUSTER,
                         1,
-                        PeerPort.of(List.of(new PeerPort.Listen(address, null)), null),
+                        new PeerPort(List.of(new PeerPort.Listen(address, null)), null, null, clientTimeout),
                         new FixedCluster(members),
                         Duration.ofSeconds(1)),
                 FrameFilter.ALL_PASS,

@@ -11,6 +11,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.TestNames;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.v04.MachinePeerApi;
+import io.muster.keyspace.server.web.ClientLimits;
 import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -270,7 +271,8 @@ class PeerLinksTest {
                 new PeerPort(
                         List.of(new PeerPort.Listen(address(member), null)),
                         null,
-                        cluster -> new MachinePeerApi(cluster, true)),
+                        cluster -> new MachinePeerApi(cluster, true),
+                        ClientLimits.DEFAULT.patience()),
                 roll,
                 Duration.ofSeconds(1));
         return new SocketLinks(

@@ -346,10 +346,11 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private Machine machine(long id) {
+        Disk disk = disks.apply(id);
         return new Machine(
                 Scheduler.SYSTEM,
-                DataDir::open,
-                new FaultyDisk(disks.apply(id), disk(id)),
+                (dataDir, walDir, wanted) -> DataDir.open(dataDir, walDir, wanted, disk),
+                new FaultyDisk(disk, disk(id)),
                 new SegmentSizes(1 << 16, 1 << 18),
                 EngineSizes.ofProcess(),
                 heap(id),

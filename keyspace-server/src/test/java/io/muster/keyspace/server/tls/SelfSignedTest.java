@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -63,6 +65,16 @@ class SelfSignedTest {
         assertEquals(made, made(NOW.plusSeconds(1), "localhost"));
         assertDoesNotThrow(() ->
                 SelfSigned.in(directory, List.of(), InstantSource.system()).context());
+    }
+
+    @Test
+    void damagedFilesAreReplacedWithTheGivenValidity() throws Exception {
+        made(NOW, "localhost");
+        Files.writeString(directory.resolve("key.pem"), "");
+
+        SelfSigned.in(directory, List.of("localhost"), 2, InstantSource.fixed(NOW));
+
+        assertEquals(NOW.plus(Duration.ofDays(730)), made(NOW).getNotAfter().toInstant());
     }
 
     private X509Certificate made(Instant now, String... hosts) throws UnusableTls {

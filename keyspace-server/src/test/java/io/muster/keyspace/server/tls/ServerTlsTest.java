@@ -28,6 +28,6 @@ class ServerTlsTest {
     }
 
     private static Optional<String> commonName(String subject) {
-        return ServerTls.commonName(new X500Principal(subject));
+        return SubjectNames.commonName(new X500Principal(subject));
     }
 }

@@ -26,6 +26,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
 
     private final Replica replica;
     private final SnapshotSaver saver;
+    private final EngineWatchdog watchdog;
     private final Consumer<Throwable> halt;
     private final Runnable movedOn;
     private final LongConsumer each;
@@ -40,6 +41,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
     EngineStateMachine(
             Replica replica,
             SnapshotSaver saver,
+            EngineWatchdog watchdog,
             int partBytes,
             Consumer<Throwable> halt,
             Runnable movedOn,
@@ -47,6 +49,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         this.partBytes = partBytes;
         this.replica = replica;
         this.saver = saver;
+        this.watchdog = watchdog;
         this.halt = halt;
         this.movedOn = movedOn;
         this.each = each;
@@ -97,7 +100,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
 
     @Override
     public void takeSnapshot(long index, Consumer<Object> parts) {
-        orHalt(() -> {
+        onSnapshot(() -> {
             SnapshotContent image = replica.snapshot(index);
             long bytesExpected = saver.lastBytes() + bytesSinceSnapshot;
             SnapshotPart.of(SnapshotSource.of(image), bytesExpected, partBytes).forEach(parts);
@@ -107,7 +110,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
 
     @Override
     public void installSnapshot(long index, List<Object> parts) {
-        orHalt(() -> {
+        onSnapshot(() -> {
             // All parts have the same source.
             SnapshotSource source = ((SnapshotPart) parts.getFirst()).source();
             Snapshot saved = source == null ? null : source.saved();
@@ -130,6 +133,10 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
 
     private interface Step {
         void run() throws Exception;
+    }
+
+    private void onSnapshot(Step step) {
+        watchdog.excuse(() -> orHalt(step));
     }
 
     private void orHalt(Step step) {

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.raft.engine;
 
 import io.microraft.RaftEndpoint;
+import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
@@ -22,6 +23,7 @@ final class EngineTransport implements Transport {
     private final Outbox outbox;
     private final AppendMeter appends;
     private final GrantedVote vote;
+    private final EngineWatchdog watchdog;
     private final BooleanSupplier mayStand;
     private final UnaryOperator<RaftMessage> limited;
 
@@ -31,6 +33,7 @@ final class EngineTransport implements Transport {
             Outbox outbox,
             AppendMeter appends,
             GrantedVote vote,
+            EngineWatchdog watchdog,
             BooleanSupplier mayStand,
             UnaryOperator<RaftMessage> limited) {
         this.mayStand = mayStand;
@@ -38,6 +41,7 @@ final class EngineTransport implements Transport {
         this.outbox = outbox;
         this.appends = appends;
         this.vote = vote;
+        this.watchdog = watchdog;
     }
 
     @Override
@@ -53,6 +57,15 @@ final class EngineTransport implements Transport {
         if (vote.holdsBack(to, message) || (asksForVote && !mayStand.getAsBoolean())) {
             return;
         }
+        if (message instanceof InstallSnapshotRequest) {
+            // Encoding it reads the snapshot's file.
+            watchdog.excuse(() -> write(to, message));
+        } else {
+            write(to, message);
+        }
+    }
+
+    private void write(long to, RaftMessage message) {
         try {
             ByteBuffer frame = MessageWriter.encode(message);
             if (frame != null) {

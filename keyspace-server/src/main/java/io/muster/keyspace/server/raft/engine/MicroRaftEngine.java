@@ -61,6 +61,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final Replica replica;
     private final long committed;
     private final ElectionLog roles;
+    private final EngineWatchdog watchdog = new EngineWatchdog();
     private final AtomicBoolean halted = new AtomicBoolean();
 
     /// Creates an engine that continues from the recovered state of `storage`. It does nothing before
@@ -81,13 +82,19 @@ public final class MicroRaftEngine implements RaftEngine {
         EngineClock clock = new EngineClock(settings.heartbeat(), scheduler::nanoTime);
         long self = storage.identity().memberId();
         this.vote = new GrantedVote(self, clock, clock.engineMillis(settings.election()));
-        this.transport = new EngineTransport(outbox, appends, vote, this::mayStand, this::limited);
+        this.transport = new EngineTransport(outbox, appends, vote, watchdog, this::mayStand, this::limited);
         this.roles = new ElectionLog(self);
         this.thread =
                 new EngineThread(scheduler.newLoop("raft-" + Long.toHexString(self), this::halt), clock, this::delayed);
         this.saver = new SnapshotSaver(storage, scheduler, this::halt);
         this.machine = new EngineStateMachine(
-                replica, saver, settings.sizes().partBytes(), this::halt, this::groupMayHaveChanged, this::applied);
+                replica,
+                saver,
+                watchdog,
+                settings.sizes().partBytes(),
+                this::halt,
+                this::groupMayHaveChanged,
+                this::applied);
         this.diskWait = new DiskWait(clock, settings.diskWaitMax(), scheduler::nanoTime);
         this.store = new EngineStore(storage, saver, diskWait, this::halt, machine::applied);
         Storage.Recovered recovered = storage.recovered();
@@ -125,12 +132,12 @@ public final class MicroRaftEngine implements RaftEngine {
     /// are applied.
     public CompletableFuture<Void> start() {
         thread.loop().start();
-        heartbeat.start();
+        heartbeat.start(watchdog);
         repeat(
                 () -> {
                     lostLeader.tick();
                     sizeTrigger.tick();
-                    renewal.tick();
+                    watchdog.excuse(renewal::tick); // also reports progress
                     store.noteApplied();
                     store.lookForRoom();
                 },
@@ -233,6 +240,7 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     private void applied(long index) {
+        watchdog.progressed();
         earlySnapshot.applied(index);
     }
 
@@ -274,6 +282,10 @@ public final class MicroRaftEngine implements RaftEngine {
     /// The length of the log's present or recent wait for the disk, if the disk was slow; otherwise zero.
     public Duration slowDisk() {
         return diskWait.slow();
+    }
+
+    public EngineWatchdog watchdog() {
+        return watchdog;
     }
 
     @Override

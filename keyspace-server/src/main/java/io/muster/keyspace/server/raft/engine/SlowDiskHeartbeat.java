@@ -37,9 +37,16 @@ final class SlowDiskHeartbeat implements AutoCloseable {
                 scheduler.newLoop("raft-heartbeat", fault -> LOG.error("the heartbeats of a slow disk ended", fault));
     }
 
-    void start() {
+    /// @param watchdog checked at each heartbeat, because this thread runs while the engine's hangs
+    void start(EngineWatchdog watchdog) {
+        Duration interval = Duration.ofNanos(clock.heartbeatNanos());
         loop.start();
-        loop.repeat(this::tick, Duration.ofNanos(clock.heartbeatNanos()));
+        loop.repeat(
+                () -> {
+                    tick();
+                    watchdog.check(interval, wait.current().isPositive());
+                },
+                interval);
     }
 
     /// Handles a heartbeat from another member. For the engine's thread.

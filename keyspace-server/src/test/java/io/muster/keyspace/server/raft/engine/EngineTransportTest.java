@@ -74,6 +74,12 @@ class EngineTransportTest {
             }
         };
         GrantedVote vote = new GrantedVote(1, new EngineClock(Duration.ofHours(1), System::nanoTime), 0);
-        return new EngineTransport(outbox, new AppendMeter(System::nanoTime), vote, () -> mayStand, message -> message);
+        return new EngineTransport(
+                outbox,
+                new AppendMeter(System::nanoTime),
+                vote,
+                new EngineWatchdog(),
+                () -> mayStand,
+                message -> message);
     }
 }

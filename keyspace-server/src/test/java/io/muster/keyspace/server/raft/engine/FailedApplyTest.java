@@ -52,8 +52,8 @@ class FailedApplyTest {
         DataDir dataDir = DataDir.open(root, null, new MemberIdentity(0xC1, 7, List.of(self)));
         try (Storage storage = Storage.open(dataDir, new FileDisk(), SegmentSizes.DEFAULT, Retention.DEFAULT);
                 SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halts::add)) {
-            EngineStateMachine machine =
-                    new EngineStateMachine(new BrokenReplica(broken), saver, 1 << 20, halts::add, () -> {}, _ -> {});
+            EngineStateMachine machine = new EngineStateMachine(
+                    new BrokenReplica(broken), saver, new EngineWatchdog(), 1 << 20, halts::add, () -> {}, _ -> {});
             Operation.Batch batch = Operation.Batch.of(7, 1, List.of());
             assertThrows(IllegalStateException.class, () -> machine.runOperation(1, batch));
             assertEquals(List.of(broken), halts);

@@ -57,8 +57,8 @@ class FailedSnapshotTest {
     void aMemberHaltsWhenItsStateCannotBeTaken() {
         try (Storage storage = storage();
                 SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halts::add)) {
-            EngineStateMachine machine =
-                    new EngineStateMachine(new BrokenReplica(broken), saver, 1 << 20, halts::add, () -> {}, _ -> {});
+            EngineStateMachine machine = new EngineStateMachine(
+                    new BrokenReplica(broken), saver, new EngineWatchdog(), 1 << 20, halts::add, () -> {}, _ -> {});
             assertThrows(IllegalStateException.class, () -> machine.takeSnapshot(1, _ -> {}));
             assertEquals(List.of(broken), halts);
         }

@@ -63,7 +63,7 @@ final class ScriptedMember implements AutoCloseable {
     }
 
     private static Storage open(Path root, MemberIdentity identity, Disk disk) {
-        return Storage.open(DataDir.open(root, null, identity), disk, SegmentSizes.DEFAULT, new Retention(0, 0));
+        return Storage.open(DataDir.open(root, null, identity, disk), disk, SegmentSizes.DEFAULT, new Retention(0, 0));
     }
 
     private static void vote(Path root, Disk disk) {

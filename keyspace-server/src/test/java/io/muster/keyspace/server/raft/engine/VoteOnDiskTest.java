@@ -7,12 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.LogRecord;
+import io.muster.keyspace.server.log.MemberFiles;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.SimulatedDisk;
+import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.loop.Scheduler;
 import java.io.IOException;
@@ -87,7 +88,7 @@ class VoteOnDiskTest {
 
     private void withStorage(SimulatedDisk disk, Consumer<Storage> use) {
         MemberInfo self = new MemberInfo(7, "m7", List.of(), List.of());
-        try (DataDir dataDir = DataDir.open(root, null, new MemberIdentity(0xC1, 7, List.of(self)));
+        try (MemberFiles dataDir = new SimulatedFiles(root).open(new MemberIdentity(0xC1, 7, List.of(self)));
                 Storage storage = Storage.open(dataDir, disk, new SegmentSizes(4096, 16384), Retention.DEFAULT)) {
             use.accept(storage);
         }

@@ -1,0 +1,45 @@
+package io.muster.keyspace.server;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/// Data directories that older builds and the original etcd left, each as it was.
+public final class OldData {
+    /// The clock was ten years ahead for the first write. What was set with a time to live of two seconds afterwards
+    /// was still there when the member stopped.
+    public static final String CLOCK_AHEAD = "clock-ahead.zip";
+
+    /// Three members of etcd 3.4.23, `m1` to `m3`, killed after the last of twelve writes to `/last` was acknowledged.
+    /// The zeros at the end of their logs are left out.
+    public static final String OF_ETCD = "etcd-3.4.zip";
+
+    /// The directory `m` of etcd 3.4.23 without the v2 API, and two earlier states of its v3 store, `empty.db` and
+    /// `middle.db`. The log has overwrites, range deletes, a compaction, leases, transactions, and requests that
+    /// failed for lack of a lease, a key or a permission, among them `auth disable`.
+    public static final String WITH_V3 = "etcd-3.4-v3.zip";
+
+    /// The keys and users that etcd itself listed for [#WITH_V3].
+    public static final String V3_CONTENT = "95 v3 keys and 2 v3 users (alice, root), with v3 authentication enabled";
+
+    /// The directory `restored`, which `snapshot restore` of etcd 3.4.23 wrote. It has 20 v3 keys.
+    public static final String RESTORED = "etcd-3.4-restored.zip";
+
+    private OldData() {}
+
+    /// Lays one down.
+    public static void unpack(String name, Path into) throws IOException {
+        try (InputStream encoded = OldData.class.getResourceAsStream("/data/" + name);
+                ZipInputStream files = new ZipInputStream(Objects.requireNonNull(encoded))) {
+            for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
+                Path to = into.resolve(file.getName());
+                Files.createDirectories(Objects.requireNonNull(to.getParent()));
+                Files.copy(files, to);
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.muster.etcdctl;
+
+import io.muster.etcdctl.cluster.Cluster;
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.keyspace.Event;
+import io.muster.keyspace.Node;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/// Runs `lock`, `elect`, `queue` and `register`.
+///
+/// @param ownsProcess false when the command runs inside another program
+record Recipes(Cluster cluster, GlobalOptions options, Terminal terminal, boolean ownsProcess) {
+    /// Waits for what the user wants, holds it, and gives it back.
+    ExitCode hold(HoldVerbs wanted) throws CommandFailure {
+        SignalRelay signals = new SignalRelay(ownsProcess);
+        Holding holding = holding(signals, wanted.program(), wanted.ignoreChildren());
+        try (Presence turn = new Row(client(wanted.limit()), wanted.directory(), terminal).awaitTurn(wanted)) {
+            Node held = turn.node();
+            if (wanted.program().isEmpty()) {
+                return terminal.printLine(held.key().path())
+                        ? Holding.hold(wanted.what(), turn)
+                        : ExitCode.BAD_ARGUMENTS;
+            }
+            Map<String, String> variables = Map.of(
+                    "ETCD_LOCK_KEY", held.key().path(),
+                    "ETCD_LOCK_INDEX", Long.toUnsignedString(held.createdIndex()));
+            return holding.supervise(wanted.what(), turn, UserProgram.start(wanted.program(), variables));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return signals.exitCode();
+        }
+    }
+
+    ExitCode show(HoldVerbs.Leader wanted) throws CommandFailure, InterruptedException {
+        Node leader = new Row(client().within(Duration.ZERO), wanted.directory(), terminal)
+                .holder()
+                .orElseThrow(() -> CommandFailure.error(
+                        ExitCode.SERVER_ERROR, "nobody leads " + wanted.election() + ": add a value to stand for it"));
+        terminal.printLine(String.valueOf(leader.value()));
+        return ExitCode.OK;
+    }
+
+    ExitCode register(RegisterVerb wanted) throws CommandFailure {
+        var _ = new SignalRelay(ownsProcess);
+        return wanted.run(client(wanted.limit()), options.tls(), terminal);
+    }
+
+    ExitCode push(QueueVerbs.Push wanted) throws CommandFailure, InterruptedException {
+        Output.requireKnown(options.output());
+        Event created = new QueuePusher(client(), wanted.queue()).push(wanted.value());
+        new Output(options.output(), terminal).print(created, created.index());
+        return ExitCode.OK;
+    }
+
+    ExitCode pop(QueueVerbs.Pop wanted) throws CommandFailure {
+        SignalRelay signals = new SignalRelay(ownsProcess);
+        Holding holding = holding(signals, wanted.program(), wanted.ignoreChildren());
+        try {
+            return new QueueTaker(client(wanted.limit()), wanted, holding, terminal).take();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return signals.exitCode();
+        }
+    }
+
+    private Holding holding(SignalRelay signals, List<String> program, boolean ignoreChildren) {
+        return new Holding(signals, new ProcessTree(ownsProcess && !program.isEmpty()), ignoreChildren, terminal);
+    }
+
+    private RetryingClient client() {
+        return new RetryingClient(cluster, terminal, options.totalTimeout());
+    }
+
+    private RetryingClient client(WaitLimit limit) {
+        return client().until(limit.retryEnd(options.totalTimeout()));
+    }
+}

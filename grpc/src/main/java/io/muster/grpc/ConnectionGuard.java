@@ -1,0 +1,73 @@
+package io.muster.grpc;
+
+import io.muster.admission.ProgressCheck;
+import io.muster.admission.ProgressCheck.Awaiting;
+import io.muster.admission.ProgressCheck.Sample;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Applies the client timeout to one connection's frames, and the response budget to the frames that wait for its
+/// socket. [StreamGuard] does the same for its streams. For the connection's thread.
+final class ConnectionGuard implements AutoCloseable {
+    private final Channel channel;
+    private final GrpcPort.Limits limits;
+    private final StreamGuard streams;
+    private final Allowance output;
+    private final FrameScanner frames = FrameScanner.ofConnection();
+    private final ProgressCheck progress = new ProgressCheck();
+    private final Future<?> timer;
+    private long unsentBytes;
+
+    /// @param channel has gRPC's handlers, and has read nothing yet
+    /// @param isUnary whether a path is that of a method with one request
+    ConnectionGuard(Channel channel, GrpcPort.Limits limits, Predicate<String> isUnary) {
+        this.channel = channel;
+        this.limits = limits;
+        this.streams = StreamGuard.install(channel.pipeline().context(Http2ConnectionHandler.class), limits, isUnary);
+        this.output = new Allowance(limits.responseBytes());
+        long millis = limits.timeout().toMillis();
+        this.timer = channel.eventLoop().scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    void received(ByteBuf bytes) {
+        frames.scan(bytes);
+    }
+
+    /// Counts what the socket has not accepted. HTTP/2 acknowledges frames also for a client that does not read.
+    void unsent(long bytes) {
+        if (bytes <= unsentBytes) {
+            output.shrink(unsentBytes - bytes);
+        } else if (!output.grow(bytes - unsentBytes)) {
+            disconnect();
+            return;
+        }
+        unsentBytes = bytes;
+    }
+
+    @Override
+    public void close() {
+        timer.cancel(false);
+        output.close();
+    }
+
+    // The port's connector checks that the client reads from the socket.
+    private void check() {
+        Awaiting awaiting = frames.isWithinFrame() ? Awaiting.HEAD : Awaiting.NOTHING;
+        if (progress.isTooSlow(
+                new Sample(awaiting, frames.completed(), frames.scanned(), false, 0), limits.timeout())) {
+            limits.onTimeout().run();
+            disconnect();
+        } else {
+            streams.resetSlowStreams();
+        }
+    }
+
+    // Channel.close() would wait for the client's calls.
+    private void disconnect() {
+        channel.unsafe().close(channel.voidPromise());
+    }
+}

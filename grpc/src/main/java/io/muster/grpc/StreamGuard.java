@@ -1,0 +1,156 @@
+package io.muster.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Applies the budgets and the client timeout to the streams of one connection. It sits between Netty's decoder and
+/// gRPC, which reports only complete messages. For the connection's thread.
+final class StreamGuard extends Http2FrameListenerDecorator {
+    // The objects of Netty and gRPC, and the free bytes for input and output.
+    private static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
+
+    // Time for a client to close its side of a call that the server has ended.
+    private static final int LINGER_SECONDS = 1;
+
+    private final Http2ConnectionHandler http2;
+    private final ChannelHandlerContext context;
+    private final GrpcPort.Limits limits;
+    private final Predicate<String> isUnary;
+    private final Map<Integer, StreamUsage> streams = new HashMap<>();
+
+    private StreamGuard(
+            Http2ConnectionHandler http2,
+            ChannelHandlerContext context,
+            GrpcPort.Limits limits,
+            Predicate<String> isUnary) {
+        super(http2.decoder().frameListener());
+        this.http2 = http2;
+        this.context = context;
+        this.limits = limits;
+        this.isUnary = isUnary;
+    }
+
+    /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
+    /// @param isUnary whether a path is that of a method with one request
+    static StreamGuard install(ChannelHandlerContext context, GrpcPort.Limits limits, Predicate<String> isUnary) {
+        Http2ConnectionHandler http2 = (Http2ConnectionHandler) context.handler();
+        StreamGuard guard = new StreamGuard(http2, context, limits, isUnary);
+        http2.decoder().frameListener(guard);
+        http2.connection().addListener(guard.new Endings());
+        return guard;
+    }
+
+    // Netty's decoder turns the other overload into this one.
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext ctx,
+            int id,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean last)
+            throws Http2Exception {
+        if (!streams.containsKey(id)) {
+            if (!limits.callBytes().enter(CALL_BYTES)) {
+                throw refused(id);
+            }
+            StreamUsage usage = new StreamUsage(
+                    http2.connection(),
+                    http2.connection().stream(id),
+                    isUnary.test(String.valueOf(headers.path())),
+                    new Allowance(limits.bodyBytes()));
+            streams.put(id, usage);
+            if (!usage.admit(headers)) {
+                throw refused(id);
+            }
+        }
+        super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean last)
+            throws Http2Exception {
+        StreamUsage usage = streams.get(id);
+        if (usage == null || !usage.admit(data)) {
+            throw refused(id);
+        }
+        // A slice of one byte would keep the whole read buffer in memory.
+        ByteBuf copy = Unpooled.copiedBuffer(data);
+        try {
+            return super.onDataRead(ctx, id, copy, padding, last);
+        } finally {
+            copy.release();
+            if (streams.containsKey(id)) {
+                usage.releaseReadFrames();
+            }
+        }
+    }
+
+    @Override
+    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) throws Http2Exception {
+        StreamUsage usage = streams.get(id);
+        if (usage != null) {
+            usage.granted(increment);
+        }
+        super.onWindowUpdateRead(ctx, id, increment);
+    }
+
+    /// Resets the streams of slow clients. Call once per client timeout.
+    void resetSlowStreams() {
+        Map.copyOf(streams).forEach((id, usage) -> {
+            if (!streams.containsKey(id)) {
+                return;
+            }
+            usage.releaseReadFrames();
+            if (usage.isTooSlow(limits.timeout())) {
+                limits.onTimeout().run();
+                http2.onError(context, false, Http2Exception.streamError(id, Http2Error.CANCEL, "client timeout"));
+            }
+        });
+    }
+
+    // Clients report it as UNAVAILABLE, and retry after a pause.
+    private static Http2Exception refused(int id) {
+        return Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "memory budget exhausted");
+    }
+
+    private final class Endings extends Http2ConnectionAdapter {
+        @Override
+        public void onStreamHalfClosed(Http2Stream stream) {
+            if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                int id = stream.id();
+                var _ = context.executor().schedule(() -> closeIfOpen(id), LINGER_SECONDS, TimeUnit.SECONDS);
+            }
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            StreamUsage usage = streams.remove(stream.id());
+            if (usage != null) {
+                usage.close();
+                limits.callBytes().leave(CALL_BYTES);
+            }
+        }
+
+        private void closeIfOpen(int id) {
+            if (streams.containsKey(id)) {
+                var _ = http2.resetStream(context, id, Http2Error.NO_ERROR.code(), context.newPromise());
+                context.flush();
+            }
+        }
+    }
+}

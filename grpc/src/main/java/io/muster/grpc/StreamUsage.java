@@ -1,0 +1,110 @@
+package io.muster.grpc;
+
+import io.muster.admission.ProgressCheck;
+import io.muster.admission.ProgressCheck.Awaiting;
+import io.muster.admission.ProgressCheck.Sample;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+
+/// The input that one HTTP/2 stream holds in memory, and its progress. For the connection's thread.
+final class StreamUsage implements AutoCloseable {
+    // The objects around each header and each frame. A client chooses how small they are.
+    private static final int OVERHEAD_BYTES = 128;
+
+    private final Http2Connection connection;
+    private final Http2Stream stream;
+    private final boolean unary;
+    private final Allowance input;
+    private final FrameScanner messages = FrameScanner.ofMessages();
+    private final ProgressCheck progress = new ProgressCheck();
+    private final Queue<Frames> unread = new ArrayDeque<>(1);
+    private long incompleteBytes;
+    private long granted;
+
+    /// Frames that gRPC drops when it has read up to `end`.
+    private record Frames(long end, long bytes) {}
+
+    /// @param unary whether the request is complete only when the client ends it
+    StreamUsage(Http2Connection connection, Http2Stream stream, boolean unary, Allowance input) {
+        this.connection = connection;
+        this.stream = stream;
+        this.unary = unary;
+        this.input = input;
+    }
+
+    /// Counts the headers until the stream ends; false if they exceed the budget.
+    boolean admit(Http2Headers headers) {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes += header.getKey().length() + header.getValue().length() + OVERHEAD_BYTES / 2;
+        }
+        return input.grow(bytes);
+    }
+
+    /// Counts a DATA frame until gRPC has read every message in it; false if it exceeds the budget.
+    boolean admit(ByteBuf data) {
+        long bytes = (long) data.readableBytes() + OVERHEAD_BYTES;
+        long boundary = messages.boundary();
+        messages.scan(data);
+        if (!input.grow(bytes)) {
+            return false;
+        }
+        if (!messages.isWithinFrame()) {
+            unread.add(new Frames(messages.boundary(), incompleteBytes + bytes));
+            incompleteBytes = 0;
+        } else if (messages.boundary() > boundary) {
+            unread.add(new Frames(messages.boundary(), incompleteBytes));
+            incompleteBytes = bytes;
+        } else {
+            incompleteBytes += bytes;
+        }
+        return true;
+    }
+
+    void releaseReadFrames() {
+        if (unary) {
+            return; // gRPC keeps the message until the client ends the request
+        }
+        long read = messages.scanned() - unreadBytes();
+        while (!unread.isEmpty() && unread.element().end() <= read) {
+            input.shrink(unread.remove().bytes());
+        }
+    }
+
+    /// Records that the client has enlarged this stream's window.
+    void granted(int bytes) {
+        granted += bytes;
+    }
+
+    /// Whether the client has neither completed its message nor read the response since the previous call.
+    boolean isTooSlow(Duration elapsed) {
+        Http2RemoteFlowController output = connection.remote().flowController();
+        long sent = output.initialWindowSize() + granted - output.windowSize(stream);
+        Awaiting awaiting = awaitsClient() ? Awaiting.HEAD : Awaiting.NOTHING;
+        return progress.isTooSlow(
+                new Sample(awaiting, messages.completed(), messages.scanned(), output.hasFlowControlled(stream), sent),
+                elapsed);
+    }
+
+    @Override
+    public void close() {
+        input.close();
+    }
+
+    // While the server has not read what arrived, the client may be waiting for its window.
+    private boolean awaitsClient() {
+        boolean incomplete = unary || messages.completed() == 0 || messages.isWithinFrame();
+        return incomplete && stream.state().remoteSideOpen() && unreadBytes() == 0;
+    }
+
+    private int unreadBytes() {
+        return connection.local().flowController().unconsumedBytes(stream);
+    }
+}

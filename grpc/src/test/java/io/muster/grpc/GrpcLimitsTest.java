@@ -1,0 +1,229 @@
+package io.muster.grpc;
+
+import static io.muster.grpc.FrameClient.message;
+import static io.muster.grpc.TestPort.ECHO;
+import static io.muster.grpc.TestPort.STREAM;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The client timeout and the memory budgets, against clients that do not finish sending or do not read.
+class GrpcLimitsTest {
+    private static final Duration SHORT = Duration.ofMillis(100);
+    private static final Duration LONG = Duration.ofHours(1);
+    private static final int BUDGET = 256 << 10;
+
+    private interface Scenario {
+        void run(TestPort port, FrameClient client) throws Exception;
+    }
+
+    @Test
+    void incompleteRequestsAreResetAndAnIdleStreamIsNot() throws Exception {
+        run(SHORT, (port, client) -> {
+            int idle = client.open(STREAM);
+            client.data(idle, message(1), false);
+            int headersOnly = client.open(STREAM);
+            int halfPrefix = client.open(STREAM);
+            client.data(halfPrefix, new byte[2], false);
+            int halfMessage = client.open(ECHO);
+            client.data(halfMessage, Arrays.copyOf(message(100), 50), false);
+            int notEnded = client.open(ECHO);
+            client.data(notEnded, message(1), false);
+            client.flush();
+            var _ = port.nextStream().next();
+
+            for (int stream : new int[] {headersOnly, halfPrefix, halfMessage, notEnded}) {
+                assertEquals("CANCEL", client.outcome(stream), "stream " + stream);
+            }
+            assertEquals("OK", echo(client, 1));
+            assertFalse(client.isReset(idle));
+
+            client.data(idle, Arrays.copyOf(message(100), 50), false);
+            assertEquals("CANCEL", client.outcome(idle));
+        });
+    }
+
+    @Test
+    void tricklingDoesNotExtendTheDeadline() throws Exception {
+        run(SHORT, (port, client) -> {
+            int stream = client.open(ECHO);
+            client.data(stream, Arrays.copyOf(message(100_000), 10), false);
+            client.flush();
+            var _ = echo(client, 1);
+            TestPort.await("the reset", () -> {
+                client.data(stream, new byte[1], false);
+                return echo(client, 1).equals("OK") && client.isReset(stream);
+            });
+            assertEquals("CANCEL", client.outcome(stream));
+        });
+    }
+
+    // half a frame header; half a frame; headers that are never continued
+    @ParameterizedTest
+    @ValueSource(strings = {"000008", "0000080600000000000102", "00000101000000000183"})
+    void incompleteFrameClosesTheConnection(String hex) throws Exception {
+        run(SHORT, (_, client) -> {
+            client.bytes(HexFormat.of().parseHex(hex));
+            assertDisconnects(() -> client.outcome(1));
+        });
+    }
+
+    @ParameterizedTest(name = "in frames of {0} bytes")
+    @ValueSource(ints = {1, 16_000})
+    void partialRequestsShareOneBudgetAndSmallRequestsStillPass(int frameBytes) throws Exception {
+        run(LONG, (port, client) -> {
+            int last = 0;
+            for (int call = 0; call < 20; call++) {
+                last = client.open(ECHO);
+                client.data(last, Arrays.copyOf(message(500_000), 10), false);
+                for (int frame = 0; frame < (frameBytes == 1 ? 105 : 1); frame++) {
+                    client.data(last, new byte[frameBytes], false);
+                }
+                if (frameBytes == 1) {
+                    client.data(last, new byte[2_000], false);
+                }
+            }
+
+            assertEquals("REFUSED_STREAM", client.outcome(last));
+            assertTrue(port.limits().bodyBytes().used() > BUDGET / 2);
+            assertEquals("OK", echo(client, 100));
+        });
+    }
+
+    @Test
+    void completeMessagesOfUnfinishedRequestsStayInTheBudget() throws Exception {
+        run(LONG, (_, client) -> {
+            int last = 0;
+            for (int call = 0; call < 20; call++) {
+                last = client.open(ECHO);
+                client.data(last, message(16_000), false);
+            }
+
+            assertEquals("REFUSED_STREAM", client.outcome(last));
+        });
+    }
+
+    @Test
+    void callsBeyondTheBudgetAreRefused() throws Exception {
+        run(LONG, (port, client) -> {
+            int last = 0;
+            for (int call = 0; call < 50; call++) {
+                last = client.open(STREAM);
+            }
+
+            assertEquals("REFUSED_STREAM", client.outcome(last));
+            assertFalse(client.isReset(1));
+            assertTrue(port.limits().callBytes().used() > BUDGET / 2);
+        });
+    }
+
+    @Test
+    void rejectedCallThatItsClientLeavesOpenIsClosed() throws Exception {
+        run(LONG, (port, client) -> {
+            int stream = client.open(new Method<>("test.Transport/Unknown", ECHO.question(), ECHO.answer()));
+
+            assertEquals("UNIMPLEMENTED", client.outcome(stream));
+            port.awaitEmptyBudgets();
+        });
+    }
+
+    @Test
+    void unreadResponsesShareOneBudget() throws Exception {
+        run(LONG, (port, client) -> {
+            var _ = client.open(STREAM);
+            int second = client.open(STREAM);
+            client.flush();
+            port.nextStream().responses().send(FrameClient.value(BUDGET - 4_000));
+            port.nextStream().responses().send(FrameClient.value(10_000));
+
+            assertEquals("UNAVAILABLE", client.outcome(second));
+            assertEquals("RESOURCE_EXHAUSTED", echo(client, 10_000));
+            try (FrameClient other = new FrameClient(port.address())) {
+                assertEquals("OK", echo(other, 100));
+            }
+        });
+    }
+
+    @Test
+    void streamWhoseWindowStaysClosedIsReset() throws Exception {
+        run(SHORT, (port, client) -> {
+            int stream = client.open(STREAM);
+            client.data(stream, message(1), false);
+            client.flush();
+            port.nextStream().responses().send(FrameClient.value(100_000));
+
+            assertEquals("CANCEL", client.outcome(stream));
+            port.awaitEmptyBudgets();
+        });
+    }
+
+    @Test
+    void unreadAcknowledgementsCloseTheConnection() throws Exception {
+        run(LONG, (port, client) -> {
+            assertDisconnects(() -> {
+                for (int frame = 1; frame < 10_000_000; frame++) {
+                    client.frame(Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
+                    if (frame % 1000 == 0) {
+                        client.flush();
+                    }
+                }
+            });
+            assertTrue(port.limits().responseBytes().refused() > 0);
+        });
+    }
+
+    @Test
+    void malformedRequestsEndOnlyTheirCall() throws Exception {
+        run(LONG, (_, client) -> {
+            int oversized = client.open(ECHO);
+            client.data(oversized, Arrays.copyOf(message(2 << 20), 10), false);
+            int twice = client.open(ECHO);
+            client.data(twice, message(1), false);
+            client.data(twice, message(1), true);
+            // Each byte opens a group, which is how unknown fields nest.
+            byte[] groups = message(10_000);
+            Arrays.fill(groups, 5, groups.length, (byte) 0x13);
+            int nested = client.open(ECHO);
+            client.data(nested, groups, true);
+
+            assertEquals("RESOURCE_EXHAUSTED", client.outcome(oversized));
+            assertEquals("CANCEL", client.outcome(twice));
+            assertEquals("INVALID_ARGUMENT", client.outcome(nested));
+            assertEquals("OK", echo(client, 1));
+        });
+    }
+
+    private static String echo(FrameClient client, int size) throws Exception {
+        int stream = client.open(ECHO);
+        client.data(stream, message(size), true);
+        return client.outcome(stream);
+    }
+
+    private static void assertDisconnects(Executable use) {
+        assertNotEquals(
+                SocketTimeoutException.class,
+                assertThrows(IOException.class, use).getClass());
+    }
+
+    private static void run(Duration timeout, Scenario scenario) throws Exception {
+        try (TestPort port = new TestPort(BUDGET, timeout, null)) {
+            try (FrameClient client = new FrameClient(port.address())) {
+                scenario.run(port, client);
+            }
+            port.awaitEmptyBudgets();
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.muster.keyspace.server;
+
+import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.keyspace.server.bootstrap.InitialCluster;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.etcd.Takeover;
+import io.muster.keyspace.server.etcd.V04Takeover;
+import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.proxy.ClusterFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// What a start would do with its data directory. Nothing is written or locked, so a server may be running on it.
+///
+/// @param action what the start would do, in one line
+/// @param warnings what it would warn about
+record DataDirCheck(String action, List<String> warnings) {
+    /// Checks the directory.
+    ///
+    /// @throws StartFailure with the reason why the start would be refused
+    static DataDirCheck of(ServerConfig config) throws StartFailure {
+        try {
+            return check(config);
+        } catch (UnusableDataDir | IOException e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static DataDirCheck check(ServerConfig config) throws StartFailure, IOException {
+        Path dataDir = config.dataDir();
+        DataDir.check(dataDir, config.data().walDir());
+        List<String> warnings = new ArrayList<>();
+        Optional<Takeover.Preview> takeover = Takeover.preview(
+                config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, warnings::add));
+        if (takeover.isEmpty() && V04Takeover.isDue(dataDir)) {
+            takeover = Optional.of(V04Takeover.preview(config.data(), config.name()));
+        }
+        Optional<MemberIdentity> member =
+                takeover.map(Takeover.Preview::identity).or(() -> DataDir.inspect(dataDir));
+        boolean proxy = ClusterFile.isProxy(dataDir);
+        if (proxy && member.isPresent()) {
+            throw RunningServer.bothKinds(dataDir);
+        }
+        if (member.isPresent()) {
+            ResumedMember.check(config, member.get());
+            ResumedMember.warning(config, member.get()).ifPresent(warnings::add);
+        }
+        Path walDir = config.data().walDir();
+        if (proxy) {
+            ClusterFile.check(dataDir);
+        } else if (member.isEmpty()
+                && config.mode() != ServerMode.PROXY
+                && walDir != null
+                && DataDir.holdsLog(walDir)) {
+            String orphan =
+                    "--wal-dir " + walDir + " holds a log, but " + dataDir + " has no member; check both directories";
+            DataDir.checkLog(dataDir, walDir, founder(config).orElseThrow(() -> new StartFailure(orphan)));
+            warnings.add(orphan);
+        }
+        String action = takeover.map(Takeover.Preview::action)
+                .or(() -> member.map(identity -> "resume member "
+                        + Long.toHexString(identity.memberId()) + " of cluster "
+                        + Long.toHexString(identity.clusterId())))
+                .orElse(proxy ? "resume a proxy" : "begin without data");
+        return new DataDirCheck("data directory " + dataDir + ": a start would " + action, warnings);
+    }
+
+    /// The identity of a new member; empty when it depends on other servers.
+    private static Optional<MemberIdentity> founder(ServerConfig config) {
+        Optional<InitialCluster> founders =
+                switch (config.source()) {
+                    case ClusterSource.Listed listed -> Optional.of(listed.cluster());
+                    case ClusterSource.Alone alone -> Optional.of(alone.cluster());
+                    default -> Optional.empty();
+                };
+        return founders.filter(_ -> !config.joining()).flatMap(cluster -> cluster.named(config.name())
+                .map(self -> new MemberIdentity(cluster.clusterId(), self.id(), cluster.members())));
+    }
+}

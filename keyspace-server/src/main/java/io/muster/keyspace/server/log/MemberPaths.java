@@ -1,0 +1,15 @@
+package io.muster.keyspace.server.log;
+
+import java.nio.file.Path;
+
+/// What a reader of a member's log and snapshots needs to know.
+public interface MemberPaths {
+    /// The member that the data belongs to.
+    MemberIdentity identity();
+
+    /// The directory of the log.
+    Path wal();
+
+    /// The directory of the snapshots.
+    Path snap();
+}

@@ -1,0 +1,78 @@
+package io.muster.keyspace.server.tls;
+
+import io.muster.keyspace.server.process.Reason;
+import java.io.ByteArrayInputStream;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// A file of certificate revocation lists (CRLs) in PEM or DER, read again whenever it changes. While it is
+/// unreadable, every certificate is rejected.
+///
+/// As in etcd, only the serial numbers count; the CRL's issuer, signature and dates are not checked.
+public final class RevocationList {
+    private final Path file;
+
+    // Guarded by this.
+    private String stamp = "";
+    private Set<BigInteger> revoked = Set.of();
+
+    public RevocationList(Path file) {
+        this.file = file;
+    }
+
+    Path file() {
+        return file;
+    }
+
+    /// Reads the file if it has changed.
+    public synchronized void load() throws UnusableTls {
+        String now = TlsFiles.stamp(file);
+        if (!now.equals(stamp)) {
+            revoked = read();
+            stamp = now;
+        }
+    }
+
+    synchronized void check(List<X509Certificate> chain) throws CertificateException {
+        try {
+            load();
+        } catch (UnusableTls e) {
+            throw new CertificateException("rejecting all certificates until the CRL is readable: " + e.line());
+        }
+        for (X509Certificate certificate : chain) {
+            if (revoked.contains(certificate.getSerialNumber())) {
+                throw new CertificateException("transport: certificate serial "
+                        + certificate.getSerialNumber().toString(16) + " revoked");
+            }
+        }
+    }
+
+    private Set<BigInteger> read() throws UnusableTls {
+        byte[] content = Pem.read(file);
+        Set<BigInteger> serials = new HashSet<>();
+        try {
+            List<byte[]> blocks = PemBlock.of(content).stream()
+                    .filter(block -> block.label().equals("X509 CRL"))
+                    .map(PemBlock::content)
+                    .toList();
+            for (byte[] der : blocks.isEmpty() ? List.of(content) : blocks) {
+                X509CRL crl =
+                        (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der));
+                if (crl.getRevokedCertificates() != null) {
+                    crl.getRevokedCertificates().forEach(entry -> serials.add(entry.getSerialNumber()));
+                }
+            }
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new UnusableTls(file + " is not a certificate revocation list in PEM or DER: " + Reason.of(e), e);
+        }
+        return serials;
+    }
+}

@@ -1,0 +1,74 @@
+package io.muster.keyspace.server.web;
+
+import io.muster.keyspace.server.process.ListenSockets;
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.Objects;
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.jspecify.annotations.Nullable;
+
+/// A connector on a TCP or Unix socket that its caller binds. Jetty's own connector for Unix sockets takes no bound
+/// socket and has other end points, so the limits of a port would not apply to it.
+public class ChannelConnector extends ServerConnector {
+    private final HttpServerSetup.SocketSource source;
+    private volatile @Nullable ServerSocketChannel channel;
+    private volatile boolean unix;
+
+    /// @param executor null for the server's
+    /// @param selectors -1 for Jetty's default
+    public ChannelConnector(
+            Server server,
+            @Nullable Executor executor,
+            int selectors,
+            HttpServerSetup.SocketSource source,
+            ConnectionFactory... protocols) {
+        super(server, executor, null, null, 1, selectors, protocols);
+        this.source = source;
+    }
+
+    @Override
+    public void open() throws IOException {
+        if (channel == null) {
+            ServerSocketChannel opened = source.open();
+            channel = opened;
+            unix = opened.getLocalAddress() instanceof UnixDomainSocketAddress;
+        }
+        if (!unix) {
+            super.open();
+        }
+    }
+
+    @Override
+    protected ServerSocketChannel openAcceptChannel() {
+        return Objects.requireNonNull(channel);
+    }
+
+    @Override
+    public boolean isOpen() {
+        return unix ? openAcceptChannel().isOpen() : super.isOpen();
+    }
+
+    @Override
+    public void accept(int acceptor) throws IOException {
+        if (unix) {
+            SocketChannel accepted = openAcceptChannel().accept();
+            accepted.configureBlocking(false);
+            getSelectorManager().accept(accepted);
+        } else {
+            super.accept(acceptor);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (unix) {
+            ListenSockets.close(openAcceptChannel());
+        }
+        super.close();
+    }
+}

@@ -1,0 +1,94 @@
+package io.muster.keyspace.server.tls;
+
+import static io.muster.keyspace.fixture.TestExtensions.emailOnly;
+import static io.muster.keyspace.fixture.TestExtensions.names;
+import static io.muster.keyspace.fixture.TestExtensions.permitting;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.fixture.ClientCertificates;
+import io.muster.keyspace.fixture.DnsResponder;
+import io.muster.keyspace.fixture.TestAuthority;
+import java.net.InetAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.Extension;
+import org.junit.jupiter.api.Test;
+
+/// Go's rules for certificates. `InstallerSettingsIT` presents the same client certificates to etcd.
+class CertificateRulesTest {
+    private final TestAuthority ca = new TestAuthority("ca");
+
+    @Test
+    void theLastCommonNameOfAMultivaluedRdnCounts() {
+        assertEquals(Optional.of("zz"), SubjectNames.commonName(new X500Principal("CN=ok+CN=zz")));
+        assertEquals(Optional.of("ok"), SubjectNames.commonName(new X500Principal("CN=ok+CN=z")));
+    }
+
+    @Test
+    void verifiesChainsAsGoDoes() {
+        ClientCertificates clients = new ClientCertificates();
+        TrustedCas cas = new TrustedCas(Set.copyOf(clients.trusted()));
+
+        clients.accepted().forEach((name, client) -> assertDoesNotThrow(() -> cas.verifyClient(client.chain()), name));
+        clients.rejected()
+                .forEach((name, client) ->
+                        assertThrows(CertificateException.class, () -> cas.verifyClient(client.chain()), name));
+    }
+
+    @Test
+    void nameConstraintsApplyToACnThatServesAsTheHostname() throws CertificateException {
+        TestAuthority constrained = new TestAuthority("constrained", permitting("inside.test"));
+        TrustedCas cas = new TrustedCas(Set.of(constrained.certificate()));
+        List<X509Certificate> outside =
+                constrained.issue("outside.test", "EC", names("10.0.0.1")).chain();
+
+        cas.verifyServer(
+                constrained.issue("inside.test", "EC", names("10.0.0.1")).chain(), "inside.test");
+        cas.verifyServer(outside, "10.0.0.1");
+        assertThrows(CertificateException.class, () -> cas.verifyServer(outside, "outside.test"));
+    }
+
+    @Test
+    void matchesHostnamesAsGoDoes() throws CertificateException {
+        SubjectNames names = SubjectNames.of(
+                certificate(names("etcd_1", "*.Pods.test", "dotted.test.", "part*.test", "10.0.0.1", "::1", "7", "")));
+
+        for (String host :
+                List.of("etcd_1", "ETCD_1.", "a_b.pods.test", "dotted.test.", "10.0.0.1", "[::1]", "::1%lo", "7")) {
+            assertTrue(names.match(host), host);
+        }
+        for (String host : List.of(
+                "etcd_2", "pods.test", "a.b.pods.test", "dotted.test", "part1.test", "10.0.0.2", "client", "")) {
+            assertFalse(names.match(host), host);
+        }
+    }
+
+    @Test
+    void clientAddressMustMatchOneOfTheSans() {
+        InetAddress remote = InetAddress.getLoopbackAddress();
+        try (DnsResponder _ = new DnsResponder().pointing("1.0.0.127.in-addr.arpa", "m1.etcd.pods.test")) {
+            for (Extension sans : List.of(
+                    emailOnly(),
+                    names("10.0.0.1", "127.0.0.1"),
+                    names("10.0.0.1", "localhost"),
+                    names("*.pods.test"))) {
+                assertDoesNotThrow(() -> AddressCheck.require(certificate(sans), remote));
+            }
+            for (Extension sans : List.of(names("10.0.0.1"), names(""), names("*.other.test"))) {
+                assertThrows(CertificateException.class, () -> AddressCheck.require(certificate(sans), remote));
+            }
+        }
+    }
+
+    private X509Certificate certificate(Extension sans) {
+        return ca.issue("client", "EC", sans).certificate();
+    }
+}

@@ -1,0 +1,158 @@
+package io.muster.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.bench.Image;
+import io.muster.bench.StaticCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// What only real processes show: signals, orphans and a failing standard output.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class EtcdctlProcessIT {
+    private static final String FULL = "cannot write to standard output: No space left on device\n";
+
+    private StaticCluster cluster;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    void start(@TempDir Path data) {
+        cluster = StaticCluster.start(List.of(Image.current().program("etcd").toString()), data, 1);
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "etcd --version",
+                "fleetd --help",
+                "fleetctl version",
+                "locksmithctl --help",
+                "locksmithd --version",
+                "node-agent explain hostname",
+                "coreos-cloudinit --version"
+            })
+    void fullDiskFailsEveryProgram(String line) {
+        assertEquals(new Command(1, "", FULL), shell("$BIN/" + line + " >/dev/full"));
+    }
+
+    @Test
+    void unusableInputIsNotPushed() throws IOException {
+        String failure = "Error:  cannot read the value from standard input: ";
+        assertEquals(new Command(1, "", failure + "Bad file descriptor\n"), shell("$CTL queue push in <&-"));
+        assertEquals(
+                new Command(1, "", failure + "it is not UTF-8 text; encode it with base64\n"),
+                shell("printf '\\377' | $CTL queue push in"));
+    }
+
+    @Test
+    void unprintedOutputIsNotConsumed() throws IOException {
+        assertTrue(cluster.client(0).set("/queues/out/1", "x").ok());
+
+        assertEquals(new Command(1, "", FULL), shell("$CTL export >/dev/full"));
+        assertEquals(1, shell("$CTL queue pop out <&- >&-").exitCode());
+        assertTrue(cluster.client(0).get("/v2/keys/queues/out/1").ok());
+
+        long index = cluster.client(0)
+                .set("/event", "x")
+                .json()
+                .get("node")
+                .get("modifiedIndex")
+                .asLong();
+        String watch = "$CTL watch --forever --cursor-file cursor --after-index " + (index - 1) + " /event";
+        assertEquals(new Command(141, "", ""), shell("mkfifo pipe; exec 3<>pipe 4>pipe 3<&-; " + watch + " >&4"));
+        assertTrue(Files.notExists(directory.resolve("cursor")));
+    }
+
+    @Test
+    void signalsReachTheProgramAndItsOrphanKeepsTheLock() throws IOException {
+        Files.writeString(directory.resolve("program"), """
+                etcdctl=$PPID
+                for signal in USR1 USR2 ALRM HUP TERM; do
+                    trap "echo $signal; got=$signal" $signal
+                    kill -s $signal $etcdctl
+                    until [ "$got" = $signal ]; do sleep 0.1; done 2>/dev/null
+                done
+                kill -s QUIT $etcdctl
+                kill -s 40 $etcdctl
+                setsid sh -c "while kill -0 $$ 2>/dev/null; do sleep 0.1; done; $CTL get $ETCD_LOCK_KEY | cut -c1-7" &
+                exit 7
+                """);
+
+        Command locked = shell("$CTL lock --ttl 60 job sh program");
+        assertEquals(
+                "7 USR1\nUSR2\nALRM\nHUP\nTERM\nprocess\n", locked.exitCode() + " " + locked.output(), locked.errors());
+        assertTrue(cluster.client(0)
+                .get("/v2/keys/locks/job")
+                .json()
+                .get("node")
+                .path("nodes")
+                .isEmpty());
+    }
+
+    @Test
+    void itemOfAStoppedCommandStaysInTheQueue() throws IOException {
+        Files.writeString(directory.resolve("worker"), "trap 'exit 0' TERM; kill $PPID; while :; do sleep 0.1; done");
+
+        Command stopped = shell("$CTL queue push stopped work >/dev/null && $CTL queue pop stopped sh worker");
+        assertEquals(1, stopped.exitCode(), stopped.errors());
+        assertTrue(stopped.errors().contains("stays in the queue"), stopped.errors());
+        assertEquals("work\n", shell("$CTL queue pop -n stopped").output());
+    }
+
+    @Test
+    void hiddenKeysAreExportedOnRequest() throws IOException {
+        assertTrue(cluster.client(0).set("/app/_hidden/a", "1").ok());
+
+        Command copied = shell("$CTL export --with-hidden --to app.yaml /app && $CTL import app.yaml /copy");
+        assertEquals(0, copied.exitCode(), copied.errors());
+        assertEquals(
+                "1",
+                cluster.client(0)
+                        .get("/v2/keys/copy/_hidden/a")
+                        .json()
+                        .get("node")
+                        .get("value")
+                        .asText());
+    }
+
+    @Test
+    void installersStatusCheckSucceeds() {
+        Command status = shell("ETCDCTL_API=3 $BIN/etcdctl --command-timeout 60s endpoint --cluster status");
+        List<String> cells = List.of(status.output().split(", ", -1));
+
+        assertEquals(0, status.exitCode(), status.errors());
+        assertEquals("true", cells.get(4), status.output());
+        assertNotEquals("0", cells.get(6), status.output());
+    }
+
+    private Command shell(String script) {
+        String bin = Image.current().home().resolve("bin").toString();
+        Map<String, String> variables = Map.of(
+                "BIN",
+                bin,
+                "CTL",
+                bin + "/etcdctl " + String.join(" ", Tool.ETCDCTL_TIMEOUTS),
+                "ETCDCTL_ENDPOINTS",
+                cluster.clientUrl(0));
+        return Command.run(directory, variables, List.of("sh", "-c", script));
+    }
+}
