@@ -83,6 +83,12 @@ public final class Etcdctl {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return ExitCode.BAD_ARGUMENTS.number();
+        } catch (OutOfMemoryError e) {
+            // Exports, imports and listings hold a whole directory.
+            terminal.printError("Error: the data does not fit in a heap of "
+                    + (Runtime.getRuntime().maxMemory() >> 20)
+                    + " MiB: raise it with MUSTER_JAVA_OPTS=-Xmx<size>, or name a smaller directory");
+            return ExitCode.BAD_ARGUMENTS.number();
         } finally {
             out.flush();
             err.flush();

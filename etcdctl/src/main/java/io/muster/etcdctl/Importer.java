@@ -12,10 +12,13 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.wire.Reply;
 import io.muster.keyspace.wire.V2Request;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// The command `import`.
 record Importer(Cluster cluster, Terminal terminal) {
+    private static final Pattern IN_ORDER_NAME = Pattern.compile("[0-9]{20}");
+
     /// Writes the file's content below a key.
     ExitCode load(Subcommand.Import wanted) throws CommandFailure {
         boolean dryRun = wanted.dryRun();
@@ -26,21 +29,41 @@ record Importer(Cluster cluster, Terminal terminal) {
                     String.join("\n", plan.conflicts()) + "\nno key was changed: remove these keys first");
         }
         List<ImportPlan.Step> steps = plan.steps();
+        long index = 0;
         for (int done = 0; done < steps.size(); done++) {
             if (!dryRun) {
-                perform(steps.get(done), done, steps.size());
+                index = perform(steps.get(done), done, steps.size());
             }
             terminal.out().print(steps.get(done) + "\n");
         }
         terminal.out()
                 .print((dryRun ? "would import " : "imported ") + steps.size() + " keys, " + plan.unchanged()
                         + " already have their value\n");
+        if (!dryRun) {
+            warnOfInOrderKeys(steps, index);
+        }
         return ExitCode.OK;
     }
 
-    private void perform(ImportPlan.Step step, int done, int all) throws CommandFailure {
+    // The server names an in-order key after its index, which an import does not restore.
+    private void warnOfInOrderKeys(List<ImportPlan.Step> steps, long index) {
+        String newest = "%020d".formatted(index);
+        steps.stream()
+                .map(ImportPlan.Step::key)
+                .filter(key -> IN_ORDER_NAME.matcher(key.name()).matches()
+                        && key.name().compareTo(newest) > 0)
+                .map(Key::parent)
+                .distinct()
+                .forEach(directory -> terminal.printError("warning: " + directory
+                        + " has in-order keys above this cluster's index " + index
+                        + ": new ones will sort before them, or fail with error 105 if the name is taken;"
+                        + " consume them before you add more, or restore a snapshot, which keeps the index"));
+    }
+
+    /// Returns the index of the change.
+    private long perform(ImportPlan.Step step, int done, int all) throws CommandFailure {
         try {
-            KeysResponse.to(CompactForm.request(step.command()), cluster);
+            return KeysResponse.to(CompactForm.request(step.command()), cluster).storeIndex();
         } catch (CommandFailure e) {
             terminal.printError("stopped at " + step.key() + ": " + done + " of " + all
                     + " keys are imported; run the same command again for the rest");

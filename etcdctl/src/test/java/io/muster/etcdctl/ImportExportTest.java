@@ -44,6 +44,17 @@ class ImportExportTest {
     private Path directory;
 
     @Test
+    void importWarnsOfInOrderKeysAboveTheIndex() throws IOException {
+        Path file = Files.writeString(directory.resolve("queues.json"), """
+                {"past": {"00000000000000000001": "a"}, "future": {"00000000000000000900": "b"}}""");
+
+        var run = etcdctl("import", file.toString());
+
+        assertTrue(run.err().startsWith("warning: /future has in-order keys above"), run.err());
+        assertEquals(1, run.err().lines().count(), run.err());
+    }
+
+    @Test
     void exportSaysWhatIsThereButForWhatIsHidden() {
         fill();
         assertEquals(List.of(JSON.split("\n")), etcdctl("export").out().lines().toList());

@@ -56,6 +56,19 @@ class LaunchersIT {
     }
 
     @Test
+    void etcdctlNamesTheRemedyWhenItsHeapIsTooSmall() throws IOException {
+        Files.writeString(directory.resolve("large.json"), "{\"a\": \"" + "x".repeat(12 << 20) + "\"}");
+
+        Command run = Command.run(
+                directory,
+                Map.of("MUSTER_JAVA_OPTS", "-Xmx16m"),
+                List.of(image.program("etcdctl").toString(), "--endpoints=http://127.0.0.1:1", "import", "large.json"));
+
+        assertEquals(1, run.exitCode(), run.toString());
+        assertTrue(run.errors().startsWith("Error: the data does not fit in a heap of "), run.errors());
+    }
+
+    @Test
     void aCopySaysWhatToDoWhereThePackageIsNotInstalled() throws IOException {
         Path folder = Files.createDirectories(directory.resolve("local/bin"));
         for (String name : List.of("etcd", "etcdctl", "node-agent", "discovery-server")) {
