@@ -10,10 +10,14 @@ import io.muster.keyspace.server.process.StandardOutput;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.math.BigDecimal;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +30,10 @@ public final class Etcdctl {
 
     // The verbs of these groups count their arguments themselves, with the messages of 2.3.8.
     private static final Set<String> SELF_CHECKING = Set.of("member", "user", "role", "auth");
+
+    // No script written for 2.3.8 depends on how these fail. Its `import` took no export file.
+    private static final Set<String> ADDED =
+            Set.of("lock", "elect", "register", "queue", "export", "import", "follow", "snapshot", "endpoint");
 
     private final List<String> args;
     private final Map<String, String> env;
@@ -202,10 +210,17 @@ public final class Etcdctl {
 
     /// Reports on standard output, like 2.3.8. That version always exits with 0, which hides the error from scripts.
     ///
-    /// @param compatibleFlag the one flag that keeps exit code 0, for compatibility
+    /// @param compatibleFlag the one flag that keeps exit code 0 in the commands of that version
     private ExitCode incorrectUsage(BadFlag fault, String help, String compatibleFlag) {
         show("Incorrect Usage.\n\n" + fault.getMessage() + "\n\n" + help);
-        return fault.word().equals(compatibleFlag) ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
+        return fault.word().equals(compatibleFlag) && !isAddedCommand() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
+    }
+
+    private boolean isAddedCommand() {
+        return args.stream()
+                .filter(word -> ADDED.contains(word) || Verb.named(word, VerbTable.ALL) != null)
+                .limit(1)
+                .anyMatch(ADDED::contains);
     }
 
     private ExitCode show(String text) {
@@ -214,11 +229,31 @@ public final class Etcdctl {
     }
 
     private void refuseWhatIsNotUnderstood() throws CommandFailure {
-        if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))
-                && args.stream().anyMatch(arg -> arg.indexOf('\uFFFD') >= 0)) {
-            throw new CommandFailure(
-                    ExitCode.BAD_ARGUMENTS,
-                    "an argument has characters that this locale cannot represent: set LC_ALL=C.UTF-8");
+        for (String arg : args) {
+            if (arg.indexOf('\uFFFD') < 0) {
+                continue;
+            }
+            if (!"UTF-8".equals(System.getProperty("sun.jnu.encoding"))) {
+                throw new CommandFailure(
+                        ExitCode.BAD_ARGUMENTS,
+                        "an argument has characters that this locale cannot represent: set LC_ALL=C.UTF-8");
+            }
+            if (ownsProcess && isAddedCommand() && wereBytesReplaced()) {
+                throw new CommandFailure(
+                        ExitCode.BAD_ARGUMENTS,
+                        "the argument '" + arg + "' is not UTF-8 and would be changed; encode it, or pass it to the"
+                                + " program in an environment variable");
+            }
+        }
+    }
+
+    // Java decodes an invalid byte as U+FFFD, which an argument may also really contain.
+    private static boolean wereBytesReplaced() {
+        try {
+            var _ = Files.readString(Path.of("/proc/self/cmdline"));
+            return false;
+        } catch (IOException e) {
+            return e instanceof CharacterCodingException;
         }
     }
 

@@ -136,7 +136,9 @@ final class FileVerbs {
             return new Subcommand.Import(key, Subtree.of(document, key), line.isSet(DRY_RUN), key.equals(origin));
         } catch (CharacterCodingException e) {
             throw new CommandFailure(
-                    ExitCode.BAD_ARGUMENTS, file + ": is not UTF-8; convert it, for example with iconv");
+                    ExitCode.BAD_ARGUMENTS,
+                    file
+                            + ": is not UTF-8; convert text with iconv, or examine a snapshot with etcdctl snapshot status");
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, "cannot read " + Reason.of(Path.of(file), e));
         } catch (IllegalArgumentException e) {

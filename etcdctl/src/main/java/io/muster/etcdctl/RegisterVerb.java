@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// @param check a URL or a command for the shell; empty for none
 /// @param limit for the first successful check
 record RegisterVerb(Key key, String address, String check, Duration ttl, WaitLimit limit) implements Subcommand {
+    private static final Duration CHECK_TIMEOUT_MIN = Duration.ofSeconds(1);
     private static final Flag CHECK =
             Flag.text("check", "health check URL or command; registered only while it succeeds");
 
@@ -54,13 +55,12 @@ record RegisterVerb(Key key, String address, String check, Duration ttl, WaitLim
 
     /// Returns when interrupted.
     ExitCode run(RetryingClient client, TlsOptions tls, Terminal terminal) throws CommandFailure {
-        ServiceCheck service = new ServiceCheck(check, ttl.dividedBy(3), tls);
         @Nullable Presence listed = null;
         String last = "";
         boolean wasListed = false;
         try {
             while (true) {
-                String fault = service.fault();
+                String fault = new ServiceCheck(check, checkTimeout(wasListed), tls).fault();
                 if (!fault.isEmpty() && listed != null) {
                     listed.close();
                     listed = null;
@@ -98,5 +98,15 @@ record RegisterVerb(Key key, String address, String check, Duration ttl, WaitLim
                 listed.close();
             }
         }
+    }
+
+    // A check that hangs must not outlast -w, but the last one still needs time to respond.
+    private Duration checkTimeout(boolean wasListed) {
+        Duration usual = ttl.dividedBy(3);
+        if (wasListed || limit.immediate()) {
+            return usual;
+        }
+        Duration left = limit.atMost(usual);
+        return left.compareTo(CHECK_TIMEOUT_MIN) < 0 ? CHECK_TIMEOUT_MIN : left;
     }
 }

@@ -189,6 +189,13 @@ class RecipesTest {
     }
 
     @Test
+    void hangingCheckDoesNotOutlastTheWait() {
+        CommandLine result = etcdctl("register", "-w0.1", "-E9", "--ttl=3000", "--check", "sleep 900", "web", "a:1");
+
+        assertEquals(9, result.exitCode(), result.err());
+    }
+
+    @Test
     void optionsMayFollowTheName() {
         assertEquals(0, etcdctl("lock", "job", "--ttl", "500", "true").exitCode());
         assertTrue(member.requests().stream().anyMatch(request -> request.contains(" ttl=500&")));

@@ -112,6 +112,19 @@ class StrictParsingTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"lock a true", "elect e v true", "queue push q v", "export", "import file"})
+    void commandThatWasNotRunFails(String line) throws IOException {
+        assertInert(1, "needs a duration", "--timeout 3 " + line);
+        assertInert(1, "-v", line.replaceFirst("queue push|[a-z]+", "$0 -v"));
+    }
+
+    @Test
+    void onlyCommandsOfEtcd2IgnoreAMalformedTimeout() throws IOException {
+        assertInert(0, "needs a duration", "--timeout 3 get lock");
+        assertInert(1, "needs a duration", "--timeout 3 snapshot save file");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"save", "status", "restore"})
     void snapshotVerbDoesNothing(String verb) throws IOException {
         env.put("ETCDCTL_API", "3");

@@ -64,6 +64,16 @@ class EtcdctlProcessIT {
     }
 
     @Test
+    void argumentThatWouldBeChangedIsRefused() {
+        Command refused = shell("$CTL lock bytes echo \"$(printf 'a\\351')\"");
+
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.errors().contains("is not UTF-8"), refused.errors());
+        assertEquals(
+                0, shell("$CTL lock bytes true \"$(printf '\\357\\277\\275')\"").exitCode());
+    }
+
+    @Test
     void unprintedOutputIsNotConsumed() throws IOException {
         assertTrue(cluster.client(0).set("/queues/out/1", "x").ok());
 
