@@ -69,7 +69,9 @@ final class ConfigCheck {
         config.logging().warnings().forEach(this::warn);
         attempt(() -> LogOutputs.check(config.logging().outputs()));
         listeners(config.addresses().listenClients(), "listen-client-urls");
-        if (!proxy) {
+        if (proxy) {
+            ProxyServer.warning(config).ifPresent(this::warn);
+        } else {
             listeners(config.addresses().listenPeers(), "listen-peer-urls");
             listeners(config.addresses().listenMetrics(), "listen-metrics-urls");
         }

@@ -51,6 +51,10 @@ record DataDirCheck(String action, List<String> warnings) {
         if (member.isPresent()) {
             ResumedMember.check(config, member.get());
             ResumedMember.warning(config, member.get()).ifPresent(warnings::add);
+            if (config.forceNewCluster()) {
+                warnings.add("--force-new-cluster would remove all other members from this member's cluster; unset it"
+                        + " unless quorum is permanently lost");
+            }
         }
         Path walDir = config.data().walDir();
         if (proxy) {

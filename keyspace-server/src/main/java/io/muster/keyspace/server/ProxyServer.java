@@ -64,7 +64,15 @@ public final class ProxyServer implements RunningServer {
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
+        warning(config).ifPresent(LOG::warn);
         return new ProxyServer(config, port);
+    }
+
+    /// The warning about a listener that only a member opens.
+    static Optional<String> warning(ServerConfig config) {
+        return config.addresses().listenMetrics().isEmpty()
+                ? Optional.empty()
+                : Optional.of("--listen-metrics-urls has no effect on a proxy; scrape /metrics on its client URLs");
     }
 
     @Override

@@ -50,6 +50,7 @@ class ConfigCheckTest {
 
             assertTrue(check.passed(), check.report());
             assertTrue(check.report().contains("resume member"), check.report());
+            assertTrue(check(place, "--force-new-cluster").report().contains("would remove all other members"));
             Eventually.await("a write", () -> servers.put(place, "/k", "v") / 100 == 2);
         }
     }
@@ -72,6 +73,13 @@ class ConfigCheckTest {
 
         assertFalse(check.passed(), check.report());
         assertTrue(check.report().contains(message), check.report());
+    }
+
+    @Test
+    void warnsThatAProxyHasNoMetricsListener() throws Exception {
+        ConfigCheck check = check(place(), "--proxy=on", "--listen-metrics-urls=http://127.0.0.1:3");
+
+        assertTrue(check.report().contains("--listen-metrics-urls has no effect"), check.report());
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.muster.keyspace.server.proxy;
 
 import io.muster.keyspace.server.webclient.Authority;
-import java.io.EOFException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -17,6 +16,7 @@ import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
@@ -74,7 +74,8 @@ final class ForwardAttempt implements Response.AsyncContentListener {
 
     /// Closes the connection. The failure is reported like any other.
     void abort() {
-        var _ = sent.abort(new EOFException("the client disconnected"));
+        // Jetty logs no stack trace for this type.
+        var _ = sent.abort(new EofException("the client disconnected"));
     }
 
     /// Whether certainly nothing has reached the member.
