@@ -89,7 +89,7 @@ final class ConfigFile {
     }
 
     private void readDocuments(String text) throws IOException {
-        List<ConfigNode> documents = ConfigNode.parse(text);
+        List<ConfigNode> documents = ConfigParser.parse(text);
         if (!documents.isEmpty()) {
             readSection("", documents.getFirst());
         }

@@ -41,7 +41,8 @@ final class Etcd3Flags {
                                 + " etcdctl export and import, and remove this setting"),
                 new Flag(
                         "auth-token",
-                        TEXT,
+                        // etcd ignores the options of simple tokens.
+                        new Kind.Matching("simple(,[^,=]*=[^,=]*){0,100}", "use simple"),
                         "simple",
                         Use.REFUSED,
                         "Muster issues no v3 auth tokens; protect the v2 API with etcdctl auth enable or client"

@@ -89,7 +89,8 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
         OBEYED,
         /// Accepted without effect, and named in a warning.
         WITHOUT_EFFECT,
-        /// Refused unless it is empty or has its default value. The flag's description is the remedy.
+        /// Refused unless it is empty or has its default value, in any form that a [Kind.Matching] allows. The flag's
+        /// description is the remedy.
         REFUSED
     }
 
@@ -117,7 +118,8 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
     /// The reason why the flag cannot have this value; empty when it can.
     Optional<String> fault(String value) {
         if (use == Use.REFUSED) {
-            return faultUnless(value.isEmpty() || value.equals(preset), "--" + name + " is not supported: " + about);
+            boolean isDefault = kind instanceof Kind.Matching form ? value.matches(form.form()) : value.equals(preset);
+            return faultUnless(value.isEmpty() || isDefault, "--" + name + " is not supported: " + about);
         }
         if (value.isEmpty() && (kind instanceof Kind.Urls || (preset.isEmpty() && kind instanceof Kind.Choice))) {
             return Optional.empty();

@@ -29,6 +29,9 @@ class ConfigFileTest {
                 "\uFEFFname: a\r\nsnapshot-count: 500",
                 "---\nName: 'a' # comment\nsnapshot-count: 5.0e+02\n---\n",
                 "{\n\t\"name\": \"a\",\n\t\"snapshot-count\": 500\n}",
+                "x: &x {name: a}\ny: &y {name: b, snapshot-count: 500}\n<<: [*x, *y]",
+                "x: &x\n  y: &y\n    \uD83D\uDE00: &n a\n    snapshot-count: !!int &c 500\nname: *n\nsnapshot-count: *c",
+                "x: &x {<<: &y {name: a}}\nname: b\n<<: *x\nsnapshot-count: 500\nauth-token: simple,a=b",
                 "<<: {name: a}\nsnapshot-count: 0x1f4",
                 "name: b\nname: a\nsnapshot-count: \"500\"\nproxy: off"
             })
@@ -37,6 +40,13 @@ class ConfigFileTest {
 
         assertEquals("a", config.name());
         assertEquals(500, config.raft().snapshotCount());
+    }
+
+    @Test
+    void backslashesEscapeOnlyBetweenDoubleQuotes() throws Exception {
+        assertEquals("a/b'c\\/d", parse("name: \"a\\/b\\'c\\\\/d\"").name());
+        assertEquals("a\\/b\\", parse("name: 'a\\/b\\'").name());
+        assertEquals("a\\/b", parse("name: a\\/b").name());
     }
 
     @Test
@@ -143,6 +153,11 @@ class ConfigFileTest {
                 "election-timeout: 1s                               | invalid value \"1s\"",
                 "compat: 0.4                                        | --compat=0.4",
                 "name: [a                                           | not valid YAML or JSON: line 1",
+                "name: *a                                           | the alias *a has no anchor",
+                "x: &x {<<: *x}                                     | the alias *x has no anchor",
+                "<<: [a]                                            | takes a mapping or a list of mappings",
+                "auth-token: simple,a                               | --auth-token is not supported",
+                "auth-token: jwt,a=b                                | --auth-token is not supported",
                 "name: @a                                           | cannot start any token",
                 "ETCD_NAME=a                                        | key: value"
             })
