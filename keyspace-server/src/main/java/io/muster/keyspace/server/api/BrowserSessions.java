@@ -41,14 +41,13 @@ final class BrowserSessions implements Doorkeeper {
     }
 
     @Override
-    public void admit(Request request, Response response, Callback callback, Consumer<Visitor> service) {
+    public Visitor visitor(Request request) {
         Optional<String> session = id(request).filter(id -> sessions.getIfPresent(id) != null);
         if (session.isPresent()) {
-            service.accept(new Person(authenticator, () -> user(session.get())));
-        } else {
-            Caller caller = Caller.of(Exchange.of(request));
-            service.accept(new Person(authenticator, () -> caller));
+            return new Person(authenticator, () -> user(session.get()));
         }
+        Caller caller = Caller.of(Exchange.of(request));
+        return new Person(authenticator, () -> caller);
     }
 
     // A page that stays open shows nothing more once its visitor has logged out, and does not keep the session alive.

@@ -56,7 +56,12 @@ public final class KeysHandler implements AutoCloseable {
         this.usage = usage;
         this.keyspace = keyspace;
         this.dialect = settings.dialect();
-        this.answers = new ResponseWriter(clusterId, raft, dialect, usage);
+        this.answers = new ResponseWriter(
+                clusterId,
+                raft,
+                dialect,
+                usage,
+                new HeldValues(keyspace, usage.responseBytes.most(), System::nanoTime));
         this.meters = new KeyRequestMeters(meters);
         this.fanout = EventFanout.start(dialect);
     }

@@ -28,6 +28,11 @@ record KeysRoute(KeysHandler keys, Authenticator authenticator) implements Route
     }
 
     @Override
+    public boolean mayWrite(Exchange exchange) {
+        return authenticator.admits(Caller.of(exchange), exchange.path().substring(PREFIX.length()), true, false);
+    }
+
+    @Override
     public void reject(Rejection rejection, Exchange exchange) {
         keys.reject(rejection, Key.of(exchange.path().substring(PREFIX.length())), exchange);
     }

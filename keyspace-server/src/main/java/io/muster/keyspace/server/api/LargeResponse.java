@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +38,20 @@ final class LargeResponse {
     }
 
     /// Sends the body and ends the exchange. It waits for its turn in the budget for responses.
-    static void send(Event event, Dialect dialect, PortUsage usage, Response response, Callback callback) {
+    static void send(
+            Event event, Dialect dialect, PortUsage usage, HeldValues values, Response response, Callback callback) {
         Thread.startVirtualThread(() -> {
-            try (Reservation memory = usage.responseBytes.reserve()) {
+            Reservation memory = usage.responseBytes.reserve();
+            EndPoint client = response.getRequest()
+                    .getConnectionMetaData()
+                    .getConnection()
+                    .getEndPoint();
+            Runnable disconnect = () -> {
+                client.close();
+                memory.close();
+            };
+            try (memory) {
+                values.hold(event, disconnect);
                 // A write has been committed, so its response is sent in any case.
                 if (!memory.growWithin(SENDING_BYTES, usage.patience()) && event.action() == Action.GET) {
                     usage.responseBytes.refuse(response, callback);
@@ -52,6 +64,8 @@ final class LargeResponse {
             } catch (IOException | InterruptedException | RuntimeException e) {
                 callback.failed(e);
                 return;
+            } finally {
+                values.release(event, disconnect);
             }
             callback.succeeded();
         });

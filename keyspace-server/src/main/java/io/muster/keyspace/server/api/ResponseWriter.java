@@ -24,9 +24,11 @@ final class ResponseWriter {
     private final Supplier<RaftStatus> raft;
     private final Dialect dialect;
     private final PortUsage usage;
+    private final HeldValues values;
 
     /// @param raft called once per response, from any thread
-    ResponseWriter(long clusterId, Supplier<RaftStatus> raft, Dialect dialect, PortUsage usage) {
+    ResponseWriter(long clusterId, Supplier<RaftStatus> raft, Dialect dialect, PortUsage usage, HeldValues values) {
+        this.values = values;
         this.usage = usage;
         this.clusterId = new PreEncodedHttpField("X-Etcd-Cluster-Id", Long.toHexString(clusterId));
         this.raft = raft;
@@ -42,7 +44,7 @@ final class ResponseWriter {
     void outcome(Outcome outcome, Response response, Callback callback) {
         if (outcome instanceof Event event && LargeResponse.isLarge(event)) {
             head(event, response);
-            LargeResponse.send(event, dialect, usage, response, callback);
+            LargeResponse.send(event, dialect, usage, values, response, callback);
         } else {
             write(outcome, dialect.body(outcome), response, callback);
         }
@@ -79,7 +81,7 @@ final class ResponseWriter {
     // An event waits for room. A failure is understood without all of its cause.
     private void writeWithoutRoom(Outcome outcome, Response response, Callback callback) {
         switch (outcome) {
-            case Event event -> LargeResponse.send(event, dialect, usage, response, callback);
+            case Event event -> LargeResponse.send(event, dialect, usage, values, response, callback);
             case Failure failure -> {
                 String cause = Failure.excerpt(failure.cause(), SHORT_CAUSE_CHARS);
                 byte[] body = dialect.body(new Failure(failure.code(), cause, failure.index()));

@@ -84,7 +84,7 @@ final class WatchResponse implements Watch.Listener {
         writer.frame();
         synchronized (this) {
             started = true;
-            departure = ClientDisconnect.notice(request, () -> hangUp("the client left"));
+            departure = ClientDisconnect.notice(request, true, () -> hangUp("the client left"));
         }
         request.addIdleTimeoutListener(_ -> {
             // A watch may be silent for days, the client decides how long it waits; but what is sent must be taken.

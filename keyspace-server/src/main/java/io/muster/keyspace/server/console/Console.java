@@ -78,18 +78,15 @@ public final class Console implements AutoCloseable {
         } else if (request.getMethod().equals("GET")) {
             PageFields query = PageFields.of(RequestTarget.of(request).query());
             if (!refuses(path, query, response, callback)) {
-                doorkeeper.admit(
-                        request,
-                        response,
-                        callback,
-                        visitor -> PageSender.later(request, response, callback, () -> {
-                            if (AcceptHeader.follows(request.getHeaders())) {
-                                live.follow(updates(path, query, visitor), request, response, callback);
-                            } else {
-                                prepare(path);
-                                pages.build(() -> framed(page(path, query, visitor)), response, callback);
-                            }
-                        }));
+                Visitor visitor = doorkeeper.visitor(request);
+                PageSender.later(request, response, callback, () -> {
+                    if (AcceptHeader.follows(request.getHeaders())) {
+                        live.follow(updates(path, query, visitor), request, response, callback);
+                    } else {
+                        prepare(path);
+                        pages.build(() -> framed(page(path, query, visitor)), response, callback);
+                    }
+                });
             }
         } else if (cors.isForeign(request)) {
             PlainText.sendAndClose(403, Cors.refusal(request) + "\n", response, callback);
@@ -103,6 +100,12 @@ public final class Console implements AutoCloseable {
                 take(path, form, request, response, callback);
             }
         }
+    }
+
+    /// Whether the sender of a form may write the page's key, or keys in it.
+    boolean mayWrite(String path, Request request) {
+        Visitor visitor = doorkeeper.visitor(request);
+        return isKey(path) && (visitor.mayWrite(key(path)) || visitor.mayWriteIn(key(path)));
     }
 
     /// Ends live updates. Browsers reconnect by themselves.
@@ -119,31 +122,25 @@ public final class Console implements AutoCloseable {
                     String back = form.get("back");
                     moveOn(isKey(back) ? back : "/", response, callback);
                 } else {
-                    doorkeeper.admit(
-                            request,
-                            response,
-                            callback,
-                            visitor -> PageSender.later(request, response, callback, () -> {
-                                String error = "Invalid username or password.";
-                                pages.send(framed(entry(visitor, form, 403, name, error)), response, callback);
-                            }));
+                    Visitor visitor = doorkeeper.visitor(request);
+                    PageSender.later(request, response, callback, () -> {
+                        String error = "Invalid username or password.";
+                        pages.send(framed(entry(visitor, form, 403, name, error)), response, callback);
+                    });
                 }
             });
             return;
         }
         Key key = key(path);
-        doorkeeper.admit(
-                request,
-                response,
-                callback,
-                visitor -> PageSender.later(request, response, callback, () -> {
-                    switch (writes.carryOut(key, form, visitor)) {
-                        // Reloading the page must not write again.
-                        case FormAnswer.Done done -> moveOn(done.next(), response, callback);
-                        case FormAnswer.Refused refused ->
-                            pages.build(() -> again(key, form, visitor, refused), response, callback);
-                    }
-                }));
+        Visitor visitor = doorkeeper.visitor(request);
+        PageSender.later(request, response, callback, () -> {
+            switch (writes.carryOut(key, form, visitor)) {
+                // Reloading the page must not write again.
+                case FormAnswer.Done done -> moveOn(done.next(), response, callback);
+                case FormAnswer.Refused refused ->
+                    pages.build(() -> again(key, form, visitor, refused), response, callback);
+            }
+        });
     }
 
     /// Rejects a key or field that is too long for a page.

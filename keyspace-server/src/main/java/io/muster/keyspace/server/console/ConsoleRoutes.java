@@ -41,6 +41,12 @@ public record ConsoleRoutes(Supplier<Console> console) implements RouteHandler {
                 .serve(exchange.path(), exchange.body(), exchange.request(), exchange.response(), exchange.callback());
     }
 
+    @Override
+    public boolean mayWrite(Exchange exchange) {
+        exchange.attach();
+        return console.get().mayWrite(exchange.path(), exchange.request());
+    }
+
     private void page(Routes routes, Route route) {
         routes.add(route, ConsoleRoutes::isFromBrowser, this);
     }

@@ -8,9 +8,7 @@ import org.eclipse.jetty.util.Callback;
 /// Knows who is at a browser. It answers a request itself when too many passwords were tried.
 public interface Doorkeeper {
     /// Finds out who sent a request.
-    ///
-    /// @param service must not block
-    void admit(Request request, Response response, Callback callback, Consumer<Visitor> service);
+    Visitor visitor(Request request);
 
     /// Begins a session, whose cookie is in the response, if the password is right.
     ///

@@ -63,7 +63,7 @@ final class ForwardedRequest {
             ProxyHandler.refuse(503, "zero endpoints currently available", response, callback);
             return;
         }
-        departure = ClientDisconnect.notice(request, this::leave);
+        departure = ClientDisconnect.notice(request, longPoll, this::leave);
         tryNext();
     }
 

@@ -15,27 +15,35 @@ import org.eclipse.jetty.util.Callback;
 /// event. This class registers for the connection's next read. An end of stream means that the client has
 /// disconnected; anything else is the beginning of the next request and is returned to Jetty. It must be
 /// cancelled before the response is completed, because Jetty then reads again itself.
+///
+/// The end of the stream comes after all other input, so a watch's connection is read for as long as it lasts.
 public final class ClientDisconnect implements Callback {
-    private static final int GIVEN_BACK_MAX = 1024;
+    private static final int READ_BYTES = 1024;
 
+    private final Request request;
     private final AbstractEndPoint endPoint;
+    private final boolean endless;
     private final Runnable onLeft;
     private boolean done;
+    private boolean discarding;
 
-    private ClientDisconnect(AbstractEndPoint endPoint, Runnable onLeft) {
+    private ClientDisconnect(Request request, AbstractEndPoint endPoint, boolean endless, Runnable onLeft) {
+        this.request = request;
+        this.endless = endless;
         this.endPoint = endPoint;
         this.onLeft = onLeft;
     }
 
     /// Starts the detection.
     ///
+    /// @param endless whether the response may never end by itself; otherwise any input ends the detection
     /// @param onLeft called at most once, from any thread; it must not block
-    public static ClientDisconnect notice(Request request, Runnable onLeft) {
+    public static ClientDisconnect notice(Request request, boolean endless, Runnable onLeft) {
         EndPoint endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
         if (!(endPoint instanceof AbstractEndPoint watched)) {
             throw new IllegalStateException("cannot detect disconnects on " + endPoint);
         }
-        ClientDisconnect departure = new ClientDisconnect(watched, onLeft);
+        ClientDisconnect departure = new ClientDisconnect(request, watched, endless, onLeft);
         watched.tryFillInterested(departure);
         return departure;
     }
@@ -64,15 +72,16 @@ public final class ClientDisconnect implements Callback {
             if (done) {
                 return;
             }
-            ByteBuffer buffer = BufferUtil.allocate(GIVEN_BACK_MAX);
+            ByteBuffer buffer = BufferUtil.allocate(READ_BYTES);
             int filled = fill(buffer);
-            if (filled == 0) {
-                endPoint.tryFillInterested(this);
-                return;
+            if (filled > 0) {
+                giveBack(buffer);
             }
-            done = true;
-            if (filled > 0 && endPoint.getConnection() instanceof Connection.UpgradeTo connection) {
-                connection.onUpgradeTo(buffer);
+            done = filled < 0 || (filled > 0 && !endless);
+            if (!done) {
+                endPoint.tryFillInterested(this);
+            }
+            if (filled >= 0) {
                 return;
             }
         }
@@ -88,6 +97,21 @@ public final class ClientDisconnect implements Callback {
             done = true;
         }
         onLeft.run();
+    }
+
+    // Input beyond Jetty's buffer is lost, so the connection ends with the response. HTTP requires a client to repeat
+    // pipelined requests that got none.
+    private void giveBack(ByteBuffer buffer) {
+        if (discarding) {
+            return;
+        }
+        if (endPoint.getConnection() instanceof Connection.UpgradeTo connection) {
+            connection.onUpgradeTo(buffer);
+        }
+        if (buffer.hasRemaining()) {
+            discarding = true;
+            Request.addCompletionListener(request, _ -> endPoint.close());
+        }
     }
 
     private int fill(ByteBuffer buffer) {

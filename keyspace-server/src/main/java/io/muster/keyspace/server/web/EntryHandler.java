@@ -13,10 +13,11 @@ import org.slf4j.LoggerFactory;
 /// The start of the admission path, and the only handler of an HTTP port that serves routes. It rejects surplus
 /// connections, forbidden requests of web pages and malformed paths. Other requests become an [Exchange].
 ///
-/// It never waits, and runs on the thread that serves the connection.
+/// It never waits, and runs on the thread that serves the connection unless the path is very long.
 public class EntryHandler extends Handler.Wrapper {
 
     private static final Logger LOG = LoggerFactory.getLogger(EntryHandler.class);
+    private static final int LONG_PATH_CHARS = 64 << 10;
 
     final Routes routes;
     final PortUsage usage;
@@ -58,18 +59,33 @@ public class EntryHandler extends Handler.Wrapper {
             return true;
         }
         RequestTarget target = RequestTarget.of(request);
+        if (target.path().length() <= LONG_PATH_CHARS) {
+            admit(target, request, response, callback);
+            return true;
+        }
+        // Decoding and cleaning a long path would delay the other connections of this thread.
+        request.getComponents().getExecutor().execute(() -> {
+            try {
+                admit(target, request, response, callback);
+            } catch (RuntimeException e) {
+                callback.failed(e);
+            }
+        });
+        return true;
+    }
+
+    private void admit(RequestTarget target, Request request, Response response, Callback callback) {
         RequestPath path;
         try {
             path = RequestPath.of(target.path());
         } catch (IllegalArgumentException e) {
             PlainText.sendAndClose(400, "400 Bad Request", response, callback);
-            return true;
+            return;
         }
         RequestPath routed = prepare(path, request, response, callback);
         if (routed != null) {
             new Exchange(this, routed, request, response, callback).begin();
         }
-        return true;
     }
 
     /// Applies what holds for the whole port, such as redirects and common headers.

@@ -170,11 +170,22 @@ public final class Exchange implements Consumer<@Nullable Object> {
         Nesting.Json json = Nesting.ofJson(body);
         if (json.isTooDeep()) {
             reject(Rejection.DEEP_JSON);
-        } else if (body.length <= RequestBody.SMALL_BYTES || hold(usage().bodyBytes, json.parsedBytes())) {
+        } else if (body.length <= RequestBody.SMALL_BYTES || hold(bodyBudget(), json.parsedBytes())) {
             handler().serve(this);
         } else {
             reject(Rejection.NO_ROOM);
         }
+    }
+
+    /// The budget that this request's body counts against.
+    Budget bodyBudget() {
+        boolean permitted =
+                switch (route().audience()) {
+                    case KEY_USERS, ANYONE_IDENTIFIED ->
+                        port.routes.gatekeeper.isAdmin(this) || handler().mayWrite(this);
+                    case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, ADMIN -> true;
+                };
+        return permitted ? usage().bodyBytes : usage().unauthorizedBodyBytes;
     }
 
     /// Takes from a budget until the response has been sent; false if there is no room.

@@ -17,6 +17,7 @@ import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -43,6 +44,13 @@ public final class PortUsage {
 
     final Limit connections;
     final Limit headBytes;
+
+    /// Null if the port rejects new connections when it is full.
+    final @Nullable RecentConnections recent;
+
+    /// The bodies of callers that may not write. They have their own budget, so they cannot displace permitted writes.
+    final Limit unauthorizedBodyBytes;
+
     public final Limit watches;
     public final Limit pendingWrites;
     public final Limit bodyBytes;
@@ -59,12 +67,19 @@ public final class PortUsage {
 
     /// @param meters the registry for usage, limits and rejections
     public PortUsage(ClientLimits limits, MeterRegistry meters) {
+        this(limits, meters, null);
+    }
+
+    private PortUsage(ClientLimits limits, MeterRegistry meters, @Nullable RecentConnections recent) {
+        this.recent = recent;
         this.limits = limits;
         this.surplusMax = surplusMax(limits.connections());
         this.connections = new Limit("connections", limits.connections(), meters);
         this.watches = new Limit("watches", limits.watches(), meters);
         this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
         this.bodyBytes = new Limit("body-bytes", limits.bodyBytes(), meters);
+        this.unauthorizedBodyBytes = new Limit(
+                "unauthorized-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
         long forResponses = Runtime.getRuntime().maxMemory() / RESPONSE_SHARE;
         this.responseBytes = new Limit(
                 "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);
@@ -88,7 +103,8 @@ public final class PortUsage {
     public static PortUsage ofSidePort(Duration clientTimeout) {
         return new PortUsage(
                 new ClientLimits(SIDE_CONNECTIONS, 0, 0, 2L * Body.DEFAULT_BYTES, SIDE_HEADER_BYTES, clientTimeout),
-                new CompositeMeterRegistry());
+                new CompositeMeterRegistry(),
+                new RecentConnections(SIDE_CONNECTIONS));
     }
 
     /// Responds to a request on a surplus connection, which is then closed.

@@ -9,6 +9,8 @@ import org.eclipse.jetty.util.Callback;
 /// Redirects that equal those of Go's HTTP server to the byte: 301, and a link in the body for GET requests.
 public final class Redirect {
     private static final String HTML = "text/html; charset=utf-8";
+    // Jetty sends no larger head.
+    private static final int LOCATION_CHARS_MAX = 16_000;
 
     private Redirect() {}
 
@@ -19,6 +21,10 @@ public final class Redirect {
 
     /// Redirects to any location.
     public static void to(String location, Request request, Response response, Callback callback) {
+        if (location.length() > LOCATION_CHARS_MAX) {
+            PlainText.send(414, "the URL is too long for a redirect; use a clean path\n", response, callback);
+            return;
+        }
         response.setStatus(301);
         response.getHeaders().put(HttpHeader.LOCATION, location);
         boolean get = request.getMethod().equals("GET");

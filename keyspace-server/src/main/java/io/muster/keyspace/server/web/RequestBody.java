@@ -34,7 +34,7 @@ public final class RequestBody implements Runnable {
         this.keep = keep;
         // Small bodies are limited by the number of connections.
         boolean counted = keep && (request.getLength() < 0 || request.getLength() > SMALL_BYTES);
-        this.taken = counted ? usage.bodyBytes.reserve() : null;
+        this.taken = counted ? exchange.bodyBudget().reserve() : null;
         this.bytes = new Bytes(request.getComponents().getByteBufferPool());
     }
 

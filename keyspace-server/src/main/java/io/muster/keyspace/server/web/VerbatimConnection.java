@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.web;
 
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpField;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// etcd serves, such as those above the root or with a zero byte. It gets a harmless target instead.
 final class VerbatimConnection extends HttpConnection {
     private static final String HARMLESS = "/";
+    // Jetty's parser of targets is slow, and runs on a thread that serves other connections too.
+    private static final int PARSED_CHARS_MAX = 8 << 10;
     private static final Duration SURPLUS_IDLE_MAX = Duration.ofSeconds(1);
 
     /// How a connection counts towards the limit.
@@ -44,8 +47,8 @@ final class VerbatimConnection extends HttpConnection {
 
     private final HeadMemory head;
 
-    // Written when the connection is opened, before anything is read.
-    private Place place = Place.NONE;
+    // Set before anything is read. Another connection's thread may release it.
+    private final AtomicReference<Place> place = new AtomicReference<>(Place.NONE);
 
     /// @param usage the usage of the port, which this connection counts towards
     VerbatimConnection(HttpConfiguration configuration, Connector connector, EndPoint endPoint, PortUsage usage) {
@@ -66,7 +69,7 @@ final class VerbatimConnection extends HttpConnection {
     /// Whether a request arrived on a connection beyond the limit.
     static boolean isSurplus(Request request) {
         return request.getConnectionMetaData().getConnection() instanceof VerbatimConnection connection
-                && connection.place == Place.SURPLUS;
+                && connection.place.get() == Place.SURPLUS;
     }
 
     /// The host of a request, as its client wrote it; empty when there is none.
@@ -80,10 +83,16 @@ final class VerbatimConnection extends HttpConnection {
 
     @Override
     public void onOpen() {
+        VerbatimConnection oldest = usage.recent == null ? null : usage.recent.add(this);
+        if (oldest != null) {
+            // Jetty reports the close later, but the place is needed at once.
+            oldest.releasePlace();
+            oldest.getEndPoint().close();
+        }
         if (usage.connections.enter()) {
-            place = Place.TAKEN;
+            place.set(Place.TAKEN);
         } else if (usage.beginSurplus()) {
-            place = Place.SURPLUS;
+            place.set(Place.SURPLUS);
             getEndPoint().setIdleTimeout(SURPLUS_IDLE_MAX.toMillis());
         } else {
             getEndPoint().close();
@@ -95,13 +104,19 @@ final class VerbatimConnection extends HttpConnection {
     @Override
     public void onClose(@Nullable Throwable cause) {
         super.onClose(cause);
-        switch (place) {
+        releasePlace();
+        if (usage.recent != null) {
+            usage.recent.remove(this);
+        }
+        head.close();
+    }
+
+    private void releasePlace() {
+        switch (place.getAndSet(Place.NONE)) {
             case NONE -> {}
             case TAKEN -> usage.connections.leave();
             case SURPLUS -> usage.endSurplus();
         }
-        place = Place.NONE;
-        head.close();
     }
 
     @Override
@@ -115,9 +130,9 @@ final class VerbatimConnection extends HttpConnection {
 
     /// Lets another connection with the same client count instead of this one.
     void passPlaceTo(Connection next) {
-        if (place != Place.NONE) {
-            usage.passPlaceTo(next, place == Place.SURPLUS);
-            place = Place.NONE;
+        Place held = place.getAndSet(Place.NONE);
+        if (held != Place.NONE) {
+            usage.passPlaceTo(next, held == Place.SURPLUS);
         }
         head.close();
     }
@@ -130,12 +145,21 @@ final class VerbatimConnection extends HttpConnection {
     protected HttpStreamOverHTTP1 newHttpStream(String method, String uri, HttpVersion version) {
         target = uri;
         head.begin(uri);
+        if (usage.recent != null) {
+            usage.recent.used(this);
+        }
         // Jetty treats CONNECT as a request for a tunnel. Here it is one of the rejected methods.
         boolean tunnel = HttpMethod.CONNECT.is(method);
         return new Lenient(tunnel ? "TUNNEL" : method, tunnel ? HARMLESS : acceptable(method, uri), version);
     }
 
     private static String acceptable(String method, String uri) {
+        if (uri.length() > PARSED_CHARS_MAX) {
+            if (!RequestTarget.parse(uri).path().startsWith("/")) {
+                throw new HttpException.RuntimeException(400);
+            }
+            return HARMLESS;
+        }
         if (isPlain(uri)) {
             return uri;
         }

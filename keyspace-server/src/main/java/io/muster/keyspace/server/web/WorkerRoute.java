@@ -42,15 +42,16 @@ record WorkerRoute(Handler handler, @Nullable BiConsumer<Rejection, Exchange> re
     @Override
     public void serve(Exchange exchange) {
         exchange.attach();
-        Request request = new Admitted(exchange);
-        Response response = new ContentTypeAsWritten(request, exchange.response());
-        request.getComponents().getExecutor().execute(() -> {
+        exchange.request().getComponents().getExecutor().execute(() -> {
             try {
+                // Not on the connection's thread, because parsing a long path is slow.
+                Request request = new Admitted(exchange);
+                Response response = new ContentTypeAsWritten(request, exchange.response());
                 if (!exchange.port().getHandler().handle(request, response, exchange.callback())) {
                     Response.writeError(request, response, exchange.callback(), 404);
                 }
             } catch (Exception e) {
-                Response.writeError(request, response, exchange.callback(), e);
+                Response.writeError(exchange.request(), exchange.response(), exchange.callback(), e);
             }
         });
     }
