@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -89,6 +90,24 @@ class DiscoveryServerTest {
                 .build());
 
         assertTrue(size(answer.body()).contains("\"value\":\"9\""), answer.body());
+    }
+
+    @Test
+    void malformedFormHasNoFieldsAndItsCharsetIsIgnored() throws Exception {
+        Map<String, Integer> sizes = Map.of(
+                "multipart/form-data; boundary=x", 5,
+                "multipart/form-data", 5,
+                "text/plain; charset=\"", 5,
+                "application/x-www-form-urlencoded; charset=utf8mb4", 7);
+        for (var each : sizes.entrySet()) {
+            HttpResponse<String> answer = service.send(service.request("POST", "/new?size=5", "")
+                    .header("Content-Type", each.getKey())
+                    .POST(BodyPublishers.ofString("size=7"))
+                    .build());
+
+            assertEquals(200, answer.statusCode(), each.getKey());
+            assertTrue(size(answer.body()).contains("\"value\":\"" + each.getValue() + "\""), each.getKey());
+        }
     }
 
     @Test

@@ -6,16 +6,10 @@ import io.muster.admission.Body;
 import io.muster.admission.Route;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.Registry;
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.api.Form;
 import io.muster.keyspace.server.web.ClientConnector;
-import io.muster.keyspace.server.web.FormBody;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Redirect;
-import io.muster.keyspace.server.web.RequestTarget;
 import io.muster.keyspace.server.web.Routes;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
@@ -30,9 +24,6 @@ public final class ServiceApi {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceApi.class);
 
     private static final String DOCUMENTATION = "https://coreos.com/docs/cluster-management/setup/cluster-discovery/";
-
-    // The original is built with a version of Go that ignores fields with a semicolon.
-    private static final Dialect DIALECT = Dialect.V3_4;
 
     private final Registry registry;
     private final Metrics metrics;
@@ -53,9 +44,7 @@ public final class ServiceApi {
     /// @param form the body that a request may have
     public void addTo(Routes routes, Body form) {
         Body ignored = new Body(Body.Format.IGNORED, form.maxBytes());
-        routes.add(
-                new Route("GET", "/new", Audience.ANYONE, ignored),
-                exchange -> answerNew(exchange.request(), exchange.response(), exchange.callback()));
+        routes.add(new Route("GET", "/new", Audience.ANYONE, ignored), this::answerGetNew);
         routes.addBlocking(open("/new", form), this::answerNew);
         routes.addBlocking(open("/health", ignored), this::answerHealth);
         routes.addBlocking(open("/metrics", ignored), metrics::answer);
@@ -72,27 +61,29 @@ public final class ServiceApi {
     }
 
     /// Answers a GET of `/new` without blocking a thread.
-    private void answerNew(Request request, Response response, Callback callback) {
-        String query = RequestTarget.of(request).query();
-        var _ = newToken.make(Form.of(FormBody.NONE, query, DIALECT), request::getAttribute)
-                .whenComplete((answer, fault) -> {
-                    if (fault != null) {
-                        callback.failed(fault);
-                        return;
-                    }
-                    metrics.countNew(answer.status(), request.getMethod());
-                    response.setStatus(answer.status());
-                    response.getHeaders().put(HttpHeader.CONTENT_TYPE, PlainResponse.TEXT);
-                    if (answer.status() != 200) {
-                        response.getHeaders().put("X-Content-Type-Options", "nosniff");
-                    }
-                    String body = answer.status() == 200 ? answer.text() : answer.text() + "\n";
-                    ClientConnector.runWhereServed(request, () -> Content.Sink.write(response, true, body, callback));
-                });
+    private void answerGetNew(Exchange exchange) {
+        Request request = exchange.request();
+        Response response = exchange.response();
+        Callback callback = exchange.callback();
+        var _ = newToken.make(RequestForm.of(exchange), request::getAttribute).whenComplete((answer, fault) -> {
+            if (fault != null) {
+                callback.failed(fault);
+                return;
+            }
+            metrics.countNew(answer.status(), request.getMethod());
+            response.setStatus(answer.status());
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, PlainResponse.TEXT);
+            if (answer.status() != 200) {
+                response.getHeaders().put("X-Content-Type-Options", "nosniff");
+            }
+            String body = answer.status() == 200 ? answer.text() : answer.text() + "\n";
+            ClientConnector.runWhereServed(request, () -> Content.Sink.write(response, true, body, callback));
+        });
     }
 
     private void answerNew(Context context) {
-        NewTokenEndpoint.Answer answer = newToken.make(form(context), context.req()::getAttribute)
+        NewTokenEndpoint.Answer answer = newToken.make(
+                        RequestForm.of(Exchange.of(context)), context.req()::getAttribute)
                 .toCompletableFuture()
                 .join();
         if (answer.status() == 200) {
@@ -112,28 +103,5 @@ public final class ServiceApi {
             PlainResponse.error(context, 400, "health failed to setupToken");
         }
         metrics.countHealth(context.statusCode(), context.method().name());
-    }
-
-    /// The fields of the body's form, then those of the query.
-    private static Form form(Context context) {
-        boolean bodyCounts =
-                switch (context.method().name()) {
-                    case "POST", "PUT", "PATCH" -> true;
-                    default -> false;
-                };
-        if (bodyCounts && context.isMultipartFormData()) {
-            StringBuilder parts = new StringBuilder();
-            context.formParamMap().forEach((name, values) -> parts.append(parts.isEmpty() ? "" : "&")
-                    .append(encoded(name))
-                    .append('=')
-                    .append(encoded(values.isEmpty() ? "" : values.getFirst())));
-            return Form.of(new FormBody(parts.toString(), Optional.empty()), context.queryString(), DIALECT);
-        }
-        FormBody body = bodyCounts ? FormBody.of(context.contentType(), context.bodyAsBytes()) : FormBody.NONE;
-        return Form.of(body, context.queryString(), DIALECT);
-    }
-
-    private static String encoded(String text) {
-        return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 }

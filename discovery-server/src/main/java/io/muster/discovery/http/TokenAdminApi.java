@@ -100,9 +100,7 @@ public final class TokenAdminApi {
     }
 
     private void resize(Context context, Token token) throws RegistryUnavailable {
-        String size = Optional.ofNullable(context.formParam("size"))
-                .or(() -> Optional.ofNullable(context.queryParam("size")))
-                .orElse("");
+        String size = RequestForm.ofAnyType(Exchange.of(context)).value("size");
         try {
             if (size.isEmpty()) {
                 throw new ClusterSize.Refused("the new size is missing: add size=N");

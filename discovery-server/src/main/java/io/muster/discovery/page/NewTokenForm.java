@@ -1,17 +1,15 @@
 package io.muster.discovery.page;
 
 import io.muster.discovery.http.Metrics;
+import io.muster.discovery.http.RequestForm;
 import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.api.Form;
 import io.muster.keyspace.server.page.Excerpt;
 import io.muster.keyspace.server.page.PageSender;
 import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.FormBody;
-import io.muster.keyspace.server.web.RequestTarget;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.http.HttpHeader;
@@ -35,10 +33,7 @@ public record NewTokenForm(Registry registry, boolean permissive, Metrics metric
         Response response = exchange.response();
         Callback callback = exchange.callback();
         Request.addCompletionListener(request, _ -> metrics.countNew(response.getStatus(), request.getMethod()));
-        Form fields = Form.of(
-                FormBody.of(request.getHeaders().get(HttpHeader.CONTENT_TYPE), exchange.body()),
-                RequestTarget.of(request).query(),
-                Dialect.V3_4);
+        Form fields = RequestForm.of(exchange);
         String size = fields.value("size");
         ClusterSize parsed;
         try {
