@@ -100,8 +100,10 @@ final class StreamUsage implements AutoCloseable {
 
     // While the server has not read what arrived, the client may be waiting for its window.
     private boolean awaitsClient() {
-        boolean incomplete = unary || messages.completed() == 0 || messages.isWithinFrame();
-        return incomplete && stream.state().remoteSideOpen() && unreadBytes() == 0;
+        boolean incomplete = stream.state().remoteSideOpen() && (unary || messages.isWithinFrame());
+        // gRPC keeps a streaming call that its client has ended without a message.
+        boolean empty = messages.completed() == 0;
+        return (incomplete || empty) && unreadBytes() == 0;
     }
 
     private int unreadBytes() {

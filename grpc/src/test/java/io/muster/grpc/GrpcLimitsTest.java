@@ -36,6 +36,8 @@ class GrpcLimitsTest {
             int idle = client.open(STREAM);
             client.data(idle, message(1), false);
             int headersOnly = client.open(STREAM);
+            int endedEmpty = client.open(STREAM);
+            client.data(endedEmpty, new byte[0], true);
             int halfPrefix = client.open(STREAM);
             client.data(halfPrefix, new byte[2], false);
             int halfMessage = client.open(ECHO);
@@ -45,7 +47,7 @@ class GrpcLimitsTest {
             client.flush();
             var _ = port.nextStream().next();
 
-            for (int stream : new int[] {headersOnly, halfPrefix, halfMessage, notEnded}) {
+            for (int stream : new int[] {headersOnly, endedEmpty, halfPrefix, halfMessage, notEnded}) {
                 assertEquals("CANCEL", client.outcome(stream), "stream " + stream);
             }
             assertEquals("OK", echo(client, 1));
