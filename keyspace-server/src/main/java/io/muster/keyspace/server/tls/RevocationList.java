@@ -3,8 +3,10 @@ package io.muster.keyspace.server.tls;
 import io.muster.keyspace.server.process.Reason;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
@@ -12,12 +14,15 @@ import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /// A file of certificate revocation lists (CRLs) in PEM or DER, read again whenever it changes. While it is
 /// unreadable, every certificate is rejected.
 ///
 /// As in etcd, only the serial numbers count; the CRL's issuer, signature and dates are not checked.
 public final class RevocationList {
+    private static final Pattern PEM_START = Pattern.compile("-----BEGIN X509 CRL");
+
     private final Path file;
 
     // Guarded by this.
@@ -63,12 +68,23 @@ public final class RevocationList {
                     .filter(block -> block.label().equals("X509 CRL"))
                     .map(PemBlock::content)
                     .toList();
+            // A list that is skipped would admit the certificates in it.
+            long begun = PEM_START
+                    .matcher(new String(content, StandardCharsets.ISO_8859_1))
+                    .results()
+                    .count();
+            if (begun > blocks.size()) {
+                throw new CRLException("a PEM block is incomplete");
+            }
             for (byte[] der : blocks.isEmpty() ? List.of(content) : blocks) {
-                X509CRL crl =
-                        (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(new ByteArrayInputStream(der));
-                if (crl.getRevokedCertificates() != null) {
-                    crl.getRevokedCertificates().forEach(entry -> serials.add(entry.getSerialNumber()));
-                }
+                ByteArrayInputStream lists = new ByteArrayInputStream(der);
+                do {
+                    X509CRL crl =
+                            (X509CRL) CertificateFactory.getInstance("X.509").generateCRL(lists);
+                    if (crl.getRevokedCertificates() != null) {
+                        crl.getRevokedCertificates().forEach(entry -> serials.add(entry.getSerialNumber()));
+                    }
+                } while (lists.available() > 0);
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new UnusableTls(file + " is not a certificate revocation list in PEM or DER: " + Reason.of(e), e);

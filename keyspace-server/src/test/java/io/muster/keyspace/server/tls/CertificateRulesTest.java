@@ -13,14 +13,21 @@ import io.muster.keyspace.fixture.ClientCertificates;
 import io.muster.keyspace.fixture.DnsResponder;
 import io.muster.keyspace.fixture.TestAuthority;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.Extension;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Go's rules for certificates. `InstallerSettingsIT` presents the same client certificates to etcd.
 class CertificateRulesTest {
@@ -30,6 +37,25 @@ class CertificateRulesTest {
     void theLastCommonNameOfAMultivaluedRdnCounts() {
         assertEquals(Optional.of("zz"), SubjectNames.commonName(new X500Principal("CN=ok+CN=zz")));
         assertEquals(Optional.of("ok"), SubjectNames.commonName(new X500Principal("CN=ok+CN=z")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void noListOfACrlFileIsSkipped(boolean pem, @TempDir Path directory) throws Exception {
+        X509Certificate revoked = ca.issue("client", "EC").certificate();
+        Path file = directory.resolve("crl");
+        ca.writeCrl(file, pem, revoked);
+        byte[] second = Files.readAllBytes(file);
+        ca.writeCrl(file, pem);
+        int half = second.length / 2;
+        RevocationList crl = new RevocationList(file);
+
+        Files.write(file, Arrays.copyOf(second, half), StandardOpenOption.APPEND);
+        assertThrows(UnusableTls.class, crl::load);
+
+        Files.write(file, Arrays.copyOfRange(second, half, second.length), StandardOpenOption.APPEND);
+        crl.load();
+        assertThrows(CertificateException.class, () -> crl.check(List.of(revoked)));
     }
 
     @Test
