@@ -15,6 +15,7 @@ import java.util.Map;
 final class UserProgram {
     // Linux's MAX_ARG_STRLEN, which includes the name, the equals sign and a final NUL.
     private static final int VARIABLE_BYTES_MAX = 128 << 10;
+    private static final String SAVED = "MUSTER_SAVED_";
 
     private UserProgram() {}
 
@@ -71,6 +72,7 @@ final class UserProgram {
         }
         ProcessBuilder program = new ProcessBuilder(words).inheritIO().redirectInput(input);
         giveBackLocale(program.environment());
+        giveBackVariables(program.environment());
         program.environment().putAll(variables);
         try {
             return program.start();
@@ -78,6 +80,15 @@ final class UserProgram {
             throw new CommandFailure(
                     ExitCode.BAD_ARGUMENTS,
                     "exec: " + words.getFirst() + ": cannot be run; is it installed and executable?");
+        }
+    }
+
+    // The launcher saves the user's variables that have the same name as one of its own.
+    private static void giveBackVariables(Map<String, String> environment) {
+        for (String name : List.copyOf(environment.keySet())) {
+            if (name.startsWith(SAVED)) {
+                environment.put(name.substring(SAVED.length()), environment.remove(name));
+            }
         }
     }
 

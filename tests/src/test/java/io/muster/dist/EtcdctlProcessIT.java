@@ -74,6 +74,13 @@ class EtcdctlProcessIT {
     }
 
     @Test
+    void launcherLeavesTheProgramsVariablesAlone() {
+        assertEquals(
+                new Command(0, "a  $b\n\n/srv\n", ""),
+                shell("archive='a  $b' program= home=/srv $CTL lock variables printenv archive program home"));
+    }
+
+    @Test
     void unprintedOutputIsNotConsumed() throws IOException {
         assertTrue(cluster.client(0).set("/queues/out/1", "x").ok());
 
