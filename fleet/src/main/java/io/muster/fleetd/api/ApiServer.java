@@ -156,6 +156,7 @@ public final class ApiServer implements AutoCloseable {
     /// Begins to answer.
     public void start() throws IOException {
         try {
+            slowClients.extendIdleTimeouts();
             server.start();
             slowClients.start();
         } catch (Exception e) {

@@ -10,6 +10,7 @@ import org.eclipse.jetty.io.AbstractEndPoint;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.AbstractConnector;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.internal.HttpConnection;
@@ -27,6 +28,15 @@ final class SlowClients {
 
     void timeout(Duration next) {
         timeout = next;
+    }
+
+    /// Keeps Jetty's own idle timeout from ending a request before the client timeout. Call before the server starts.
+    void extendIdleTimeouts() {
+        for (Connector connector : server.getConnectors()) {
+            if (connector instanceof AbstractConnector listener) {
+                listener.setIdleTimeout(Math.max(listener.getIdleTimeout(), timeout.toMillis()));
+            }
+        }
     }
 
     /// Checks the started server until it stops.
