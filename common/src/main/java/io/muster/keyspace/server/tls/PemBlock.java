@@ -34,7 +34,8 @@ record PemBlock(String label, String text) {
         return label.startsWith("ENCRYPTED ") || text.contains("ENCRYPTED");
     }
 
-    private static Charset charset(byte[] file) {
+    /// The encoding of a PEM file.
+    static Charset charset(byte[] file) {
         boolean wide = file.length > 1 && (file[0] & 0xff) + (file[1] & 0xff) == 0xfe + 0xff;
         return wide ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
     }

@@ -3,7 +3,6 @@ package io.muster.keyspace.server.tls;
 import io.muster.keyspace.server.process.Reason;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CRLException;
@@ -21,7 +20,8 @@ import java.util.regex.Pattern;
 ///
 /// As in etcd, only the serial numbers count; the CRL's issuer, signature and dates are not checked.
 public final class RevocationList {
-    private static final Pattern PEM_START = Pattern.compile("-----BEGIN X509 CRL");
+    private static final Pattern PEM_BOUNDARY = Pattern.compile("-----(BEGIN|END) X509 CRL");
+    private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
 
     private final Path file;
 
@@ -69,12 +69,12 @@ public final class RevocationList {
                     .map(PemBlock::content)
                     .toList();
             // A list that is skipped would admit the certificates in it.
-            long begun = PEM_START
-                    .matcher(new String(content, StandardCharsets.ISO_8859_1))
-                    .results()
-                    .count();
-            if (begun > blocks.size()) {
+            String text = new String(content, PemBlock.charset(content));
+            if (PEM_BOUNDARY.matcher(text).results().count() > 2L * blocks.size()) {
                 throw new CRLException("a PEM block is incomplete");
+            }
+            if (!blocks.isEmpty() && BINARY.matcher(text).find()) {
+                throw new CRLException("it mixes PEM with binary data; convert every list to PEM");
             }
             for (byte[] der : blocks.isEmpty() ? List.of(content) : blocks) {
                 ByteArrayInputStream lists = new ByteArrayInputStream(der);

@@ -13,6 +13,7 @@ import io.muster.keyspace.fixture.ClientCertificates;
 import io.muster.keyspace.fixture.DnsResponder;
 import io.muster.keyspace.fixture.TestAuthority;
 import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,6 +38,25 @@ class CertificateRulesTest {
     void theLastCommonNameOfAMultivaluedRdnCounts() {
         assertEquals(Optional.of("zz"), SubjectNames.commonName(new X500Principal("CN=ok+CN=zz")));
         assertEquals(Optional.of("ok"), SubjectNames.commonName(new X500Principal("CN=ok+CN=z")));
+    }
+
+    @Test
+    void aCrlFileWithAListOutsideItsPemBlocksIsUnusable(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("crl");
+        ca.writeCrl(file, false);
+        String der = Files.readString(file, StandardCharsets.ISO_8859_1);
+        ca.writeCrl(file, true);
+        String pem = Files.readString(file);
+        int half = pem.length() / 2;
+
+        for (String content : List.of(der + pem, pem + der, pem + pem.substring(half))) {
+            Files.writeString(file, content, StandardCharsets.ISO_8859_1);
+            assertThrows(UnusableTls.class, new RevocationList(file)::load);
+        }
+        Files.writeString(file, pem + pem.substring(0, half), StandardCharsets.UTF_16);
+        assertThrows(UnusableTls.class, new RevocationList(file)::load);
+        Files.writeString(file, pem + pem, StandardCharsets.UTF_16);
+        assertDoesNotThrow(new RevocationList(file)::load);
     }
 
     @ParameterizedTest
