@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigParser {
     private static final String MERGE = "<<";
     private static final int MERGED_MAX = 100_000;
-    private static final Pattern ANCHOR = Pattern.compile("(?:!\\S*\\s+)?&([^\\s,\\[\\]{}]+)");
+    private static final Pattern ANCHOR = Pattern.compile("(?:!\\S*\\s+(?:#.*\\s+)*+)?&([^\\s,\\[\\]{}]+)");
 
     // The backslash before a slash, an apostrophe or a tab is replaced by the escape sequence of a noncharacter. The
     // parser decodes that only between double quotes, which shows whether to drop or to restore the backslash.

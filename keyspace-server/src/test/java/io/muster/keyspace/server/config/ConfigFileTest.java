@@ -32,6 +32,7 @@ class ConfigFileTest {
                 "x: &x {name: a}\ny: &y {name: b, snapshot-count: 500}\n<<: [*x, *y]",
                 "x: &x\n  y: &y\n    \uD83D\uDE00: &n a\n    snapshot-count: !!int &c 500\nname: *n\nsnapshot-count: *c",
                 "x: &x {<<: &y {name: a}}\nname: b\n<<: *x\nsnapshot-count: 500\nauth-token: simple,a=b",
+                "x: &n b\ny: !!str # comment\n  &n a\nname: *n\nsnapshot-count: 500",
                 "<<: {name: a}\nsnapshot-count: 0x1f4",
                 "name: b\nname: a\nsnapshot-count: \"500\"\nproxy: off"
             })
