@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 record PemBlock(String label, String text) {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([^-\\r\\n]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
+    private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/\\s]*+[=\\s]*+");
 
     /// All blocks of a file, with any line endings.
     static List<PemBlock> of(byte[] file) {
@@ -20,6 +21,16 @@ record PemBlock(String label, String text) {
                 .results()
                 .map(block -> new PemBlock(block.group(1), block.group(2)))
                 .toList();
+    }
+
+    /// The text of a file outside its blocks.
+    static String outside(byte[] file) {
+        return BLOCK.matcher(new String(file, charset(file))).replaceAll("\n");
+    }
+
+    /// Whether the text has neither headers nor parts of another block.
+    boolean isPlainBase64() {
+        return BASE64.matcher(text).matches();
     }
 
     /// The content in its binary form.
@@ -34,8 +45,7 @@ record PemBlock(String label, String text) {
         return label.startsWith("ENCRYPTED ") || text.contains("ENCRYPTED");
     }
 
-    /// The encoding of a PEM file.
-    static Charset charset(byte[] file) {
+    private static Charset charset(byte[] file) {
         boolean wide = file.length > 1 && (file[0] & 0xff) + (file[1] & 0xff) == 0xfe + 0xff;
         return wide ? StandardCharsets.UTF_16 : StandardCharsets.ISO_8859_1;
     }

@@ -20,8 +20,9 @@ import java.util.regex.Pattern;
 ///
 /// As in etcd, only the serial numbers count; the CRL's issuer, signature and dates are not checked.
 public final class RevocationList {
-    private static final Pattern PEM_BOUNDARY = Pattern.compile("-----(BEGIN|END) X509 CRL");
-    private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
+    // Binary data, a PEM boundary or a line of base64: anything that may be part of a list.
+    private static final Pattern NOT_A_COMMENT =
+            Pattern.compile("[\\x00-\\x08]|-----(BEGIN|END)|^\\h*[A-Za-z0-9+/]{60}", Pattern.MULTILINE);
 
     private final Path file;
 
@@ -64,19 +65,7 @@ public final class RevocationList {
         byte[] content = Pem.read(file);
         Set<BigInteger> serials = new HashSet<>();
         try {
-            List<byte[]> blocks = PemBlock.of(content).stream()
-                    .filter(block -> block.label().equals("X509 CRL"))
-                    .map(PemBlock::content)
-                    .toList();
-            // A list that is skipped would admit the certificates in it.
-            String text = new String(content, PemBlock.charset(content));
-            if (PEM_BOUNDARY.matcher(text).results().count() > 2L * blocks.size()) {
-                throw new CRLException("a PEM block is incomplete");
-            }
-            if (!blocks.isEmpty() && BINARY.matcher(text).find()) {
-                throw new CRLException("it mixes PEM with binary data; convert every list to PEM");
-            }
-            for (byte[] der : blocks.isEmpty() ? List.of(content) : blocks) {
+            for (byte[] der : lists(content)) {
                 ByteArrayInputStream lists = new ByteArrayInputStream(der);
                 do {
                     X509CRL crl =
@@ -90,5 +79,25 @@ public final class RevocationList {
             throw new UnusableTls(file + " is not a certificate revocation list in PEM or DER: " + Reason.of(e), e);
         }
         return serials;
+    }
+
+    // Only comments and certificates are skipped, because a skipped list would admit the certificates in it.
+    private static List<byte[]> lists(byte[] content) throws CRLException {
+        List<PemBlock> blocks = PemBlock.of(content);
+        if (blocks.isEmpty()) {
+            return List.of(content);
+        }
+        if (NOT_A_COMMENT.matcher(PemBlock.outside(content)).find()
+                || !blocks.stream().allMatch(PemBlock::isPlainBase64)) {
+            throw new CRLException("it has an incomplete PEM block, or data outside its PEM blocks");
+        }
+        List<byte[]> lists = blocks.stream()
+                .filter(block -> !block.label().equals("CERTIFICATE"))
+                .map(PemBlock::content)
+                .toList();
+        if (lists.isEmpty()) {
+            throw new CRLException("it has only certificates");
+        }
+        return lists;
     }
 }

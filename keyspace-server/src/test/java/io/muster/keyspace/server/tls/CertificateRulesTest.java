@@ -49,7 +49,12 @@ class CertificateRulesTest {
         String pem = Files.readString(file);
         int half = pem.length() / 2;
 
-        for (String content : List.of(der + pem, pem + der, pem + pem.substring(half))) {
+        for (String content : List.of(
+                der + pem,
+                pem + der,
+                pem + pem.substring(half),
+                pem.substring(0, half) + pem,
+                pem + pem.replaceAll("-----.*-----", ""))) {
             Files.writeString(file, content, StandardCharsets.ISO_8859_1);
             assertThrows(UnusableTls.class, new RevocationList(file)::load);
         }
@@ -57,6 +62,21 @@ class CertificateRulesTest {
         assertThrows(UnusableTls.class, new RevocationList(file)::load);
         Files.writeString(file, pem + pem, StandardCharsets.UTF_16);
         assertDoesNotThrow(new RevocationList(file)::load);
+    }
+
+    @Test
+    void aCrlCountsUnderAnyLabelAndBesideComments(@TempDir Path directory) throws Exception {
+        X509Certificate revoked = ca.issue("client", "EC").certificate();
+        Path file = directory.resolve("crl");
+        ca.writeCrl(file, true, revoked);
+        String relabelled = Files.readString(file).replace("X509 CRL", "CRL");
+        ca.writeCrl(file, true);
+        Files.writeString(file, "Serial Number: 0A\n" + relabelled, StandardOpenOption.APPEND);
+        RevocationList crl = new RevocationList(file);
+
+        crl.load();
+
+        assertThrows(CertificateException.class, () -> crl.check(List.of(revoked)));
     }
 
     @ParameterizedTest
