@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 ///
 /// As in etcd, only the serial numbers count; the CRL's issuer, signature and dates are not checked.
 public final class RevocationList {
-    // Binary data, a PEM boundary or a line of base64: anything that may be part of a list.
-    private static final Pattern NOT_A_COMMENT =
-            Pattern.compile("[\\x00-\\x08]|-----(BEGIN|END)|^\\h*[A-Za-z0-9+/]{60}", Pattern.MULTILINE);
+    // Binary data, a PEM boundary or a line of base64: anything that may be part of a list. A checksum in hex is not.
+    private static final Pattern NOT_A_COMMENT = Pattern.compile(
+            "[\\x00-\\x08]|-----(BEGIN|END)|^\\h*(?!\\p{XDigit}{60})[A-Za-z0-9+/]{60}", Pattern.MULTILINE);
 
     private final Path file;
 
@@ -92,7 +92,7 @@ public final class RevocationList {
             throw new CRLException("it has an incomplete PEM block, or data outside its PEM blocks");
         }
         List<byte[]> lists = blocks.stream()
-                .filter(block -> !block.label().equals("CERTIFICATE"))
+                .filter(block -> !block.label().endsWith("CERTIFICATE"))
                 .map(PemBlock::content)
                 .toList();
         if (lists.isEmpty()) {

@@ -71,7 +71,9 @@ class CertificateRulesTest {
         ca.writeCrl(file, true, revoked);
         String relabelled = Files.readString(file).replace("X509 CRL", "CRL");
         ca.writeCrl(file, true);
-        Files.writeString(file, "Serial Number: 0A\n" + relabelled, StandardOpenOption.APPEND);
+        String comments = "Serial Number: 0A\n" + "9f".repeat(32) + "  ca.crl\n";
+        String trusted = "-----BEGIN TRUSTED CERTIFICATE-----\nMAA=\n-----END TRUSTED CERTIFICATE-----\n";
+        Files.writeString(file, comments + trusted + relabelled, StandardOpenOption.APPEND);
         RevocationList crl = new RevocationList(file);
 
         crl.load();
