@@ -15,6 +15,7 @@ final class RecipesRun {
     private static final int TAKERS = 12;
     private static final int ENOUGH_HAND_OVERS = 1_000;
     private static final int ENOUGH_VALUES = 100;
+    private static final int LONG_HOLDS_MAX = 50;
 
     private final PrintStream out;
     private final ChaosOptions options;
@@ -84,7 +85,22 @@ final class RecipesRun {
                 users.begin(new KeyLoss(calls(1), "/queues/" + QueueUser.QUEUE, true));
             }
             faults.bring(_ -> {});
+            if (options.plants(PlantedBug.LOST_KEYS)) {
+                holdUntilTheLossShows();
+            }
         }
+    }
+
+    // A lost lock shows only while it is held, and most holders release theirs at once.
+    private void holdUntilTheLossShows() throws InterruptedException {
+        LockUser user = lockUser(0);
+        for (int n = 0; n < LONG_HOLDS_MAX && violations.texts().stream().noneMatch(RecipesRun::isLostLock); n++) {
+            user.take("long-holder-" + n, Duration.ofSeconds(3));
+        }
+    }
+
+    private static boolean isLostLock(String violation) {
+        return violation.startsWith("two holders at a time");
     }
 
     private void awaitEmptyQueue() {
