@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// A request to the v2 keyspace, as the log contains it.
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /// member that reads a snapshot and one that reads the log have the same.
 ///
 /// @param path the key with its namespace
+/// @param valueSum the checksum of the original bytes of a value with U+FFFD; null for other values
+/// @param prevValueSum the same for `prevValue`
 /// @param prevExist null when the client did not say
 /// @param expiration in nanoseconds since 1970; 0 for never
 /// @param time in nanoseconds since 1970; only `SYNC` has one
@@ -29,6 +32,8 @@ record EtcdRequest(
         String value,
         boolean dir,
         String prevValue,
+        @Nullable Long valueSum,
+        @Nullable Long prevValueSum,
         long prevIndex,
         @Nullable Boolean prevExist,
         long expiration,
@@ -111,6 +116,8 @@ record EtcdRequest(
         private String value = "";
         private boolean dir;
         private String prevValue = "";
+        private @Nullable Long valueSum;
+        private @Nullable Long prevValueSum;
         private long prevIndex;
         private @Nullable Boolean prevExist;
         private long expiration;
@@ -136,11 +143,19 @@ record EtcdRequest(
 
         private void take(int field, CodedInputStream in) throws IOException {
             switch (field) {
-                case 2 -> method = text(in);
-                case 3 -> path = text(in);
-                case 4 -> value = text(in);
+                case 2 -> method = text(in.readBytes());
+                case 3 -> path = text(in.readBytes());
+                case 4 -> {
+                    ByteString bytes = in.readBytes();
+                    value = text(bytes);
+                    valueSum = sum(value, bytes);
+                }
                 case 5 -> dir = in.readBool();
-                case 6 -> prevValue = text(in);
+                case 6 -> {
+                    ByteString bytes = in.readBytes();
+                    prevValue = text(bytes);
+                    prevValueSum = sum(prevValue, bytes);
+                }
                 case 7 -> prevIndex = in.readUInt64();
                 case 8 -> prevExist = in.readBool();
                 case 9 -> expiration = in.readInt64();
@@ -151,8 +166,16 @@ record EtcdRequest(
             }
         }
 
-        private static String text(CodedInputStream in) throws IOException {
-            ByteString bytes = in.readBytes();
+        private static @Nullable Long sum(String text, ByteString bytes) {
+            if (text.indexOf('\uFFFD') < 0) {
+                return null;
+            }
+            CRC32C sum = new CRC32C();
+            sum.update(bytes.asReadOnlyByteBuffer());
+            return sum.getValue();
+        }
+
+        private static String text(ByteString bytes) {
             String text = bytes.toStringUtf8();
             return text.indexOf('\uFFFD') < 0 ? text : Utf8.decodeLossy(bytes.toByteArray());
         }
@@ -160,7 +183,19 @@ record EtcdRequest(
         EtcdRequest request() {
             Key key = path == null ? Key.ROOT : Key.of(path);
             return new EtcdRequest(
-                    method, key, value, dir, prevValue, prevIndex, prevExist, expiration, recursive, time, refresh);
+                    method,
+                    key,
+                    value,
+                    dir,
+                    prevValue,
+                    valueSum,
+                    prevValueSum,
+                    prevIndex,
+                    prevExist,
+                    expiration,
+                    recursive,
+                    time,
+                    refresh);
         }
     }
 }

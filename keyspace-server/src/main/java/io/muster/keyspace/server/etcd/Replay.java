@@ -14,7 +14,9 @@ import io.muster.keyspace.store.Tree;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// The store of an original etcd, which its log continues. Each entry is carried out by the commands that have the
@@ -25,6 +27,8 @@ final class Replay {
     private final Store keys = new Store(Store.DEFAULT_HISTORY_SIZE);
     private final SystemKeys system;
     private final EtcdGroup group;
+    // etcd compares the original bytes, which U+FFFD hides. These are the checksums of such values in the log.
+    private final Map<Key, Long> valueSums = new HashMap<>();
     private Instant now;
     private long lastV3Request;
 
@@ -39,7 +43,9 @@ final class Replay {
 
     /// A copy of the keys that goes its own way. Its group begins empty.
     Replay fork() {
-        return new Replay(new Namespaces(keys.image(), system.root()), new EtcdGroup(List.of(), List.of()), now);
+        Replay copy = new Replay(new Namespaces(keys.image(), system.root()), new EtcdGroup(List.of(), List.of()), now);
+        copy.valueSums.putAll(valueSums);
+        return copy;
     }
 
     /// Sets the time for the next requests, as above.
@@ -93,14 +99,6 @@ final class Replay {
     }
 
     private List<Command> perform(EtcdEntry entry, boolean isToKeep) throws IOException {
-        List<Command> commands = commands(entry, isToKeep);
-        if (!commands.isEmpty()) {
-            keys.apply(new Entry(Instant.EPOCH, commands));
-        }
-        return commands;
-    }
-
-    private List<Command> commands(EtcdEntry entry, boolean isToKeep) throws IOException {
         if (entry.data().isEmpty()) {
             return List.of();
         }
@@ -110,14 +108,37 @@ final class Replay {
             if (indices > 0) {
                 group.apply(change, entry.index());
             }
-            return adopt(indices, isToKeep);
+            return perform(adopt(indices, isToKeep));
         }
         Optional<EtcdRequest> request = EtcdRequest.parse(entry.data());
         if (request.isEmpty()) {
             lastV3Request = entry.index();
             return List.of();
         }
-        return commands(request.get(), isToKeep);
+        long before = keys.index();
+        List<Command> commands = perform(commands(request.get(), isToKeep));
+        if (keys.index() > before) {
+            rememberValue(request.get());
+        }
+        return commands;
+    }
+
+    private List<Command> perform(List<Command> commands) {
+        if (!commands.isEmpty()) {
+            keys.apply(new Entry(Instant.EPOCH, commands));
+        }
+        return commands;
+    }
+
+    private void rememberValue(EtcdRequest request) {
+        if (request.method().equals("PUT") && !request.refresh()) {
+            valueSums.compute(request.path(), (_, _) -> request.valueSum());
+        }
+    }
+
+    private boolean comparesOtherBytes(EtcdRequest request) {
+        Long stored = valueSums.get(request.path());
+        return stored != null && request.prevValueSum() != null && !stored.equals(request.prevValueSum());
     }
 
     private List<Command> commands(EtcdRequest request, boolean isToKeep) throws IOException {
@@ -130,6 +151,7 @@ final class Replay {
         }
         Key key = Namespaces.within(request.path());
         return request.command(key, now)
+                .filter(command -> command instanceof Command.Create || !comparesOtherBytes(request))
                 .filter(command -> !(command instanceof Command.Update update && isRefused(update)))
                 .map(command -> List.<Command>of(new Command.AsOf(now, command)))
                 .orElse(List.of());

@@ -70,6 +70,17 @@ class ReplayTest {
     }
 
     @Test
+    void conditionsCompareTheOriginalBytes() throws IOException {
+        byte[] latin1 = {(byte) 0xE9};
+        log.request("PUT", "/1/a", "", out -> out.writeByteArray(4, latin1))
+                .request("PUT", "/1/a", "refused", out -> out.writeString(6, "\uFFFD"))
+                .request("DELETE", "/1/a", "", out -> out.writeByteArray(6, new byte[] {(byte) 0xE8}))
+                .request("PUT", "/1/a", "swapped", out -> out.writeByteArray(6, latin1));
+        assertEquals(
+                new Tree.File("swapped", null, 2, 1), child(replay().image().root(), "a"));
+    }
+
+    @Test
     void etcd35RefusesToUpdateDirectories() throws IOException {
         LogWriter.Fields update = out -> {
             out.writeBool(8, true);
