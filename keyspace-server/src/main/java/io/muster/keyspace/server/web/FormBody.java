@@ -19,6 +19,10 @@ public record FormBody(String fields, Optional<String> fault) {
         if (contentType == null || contentType.isEmpty()) {
             return NONE;
         }
+        // Nearly every write has exactly this type, and parsing it is a measurable part of the request.
+        if (contentType.equals(FORM)) {
+            return new FormBody(Utf8.decode(body), Optional.empty());
+        }
         MediaType media = MediaType.parse(contentType);
         return new FormBody(media.type().equals(FORM) ? Utf8.decode(body) : "", media.fault());
     }
