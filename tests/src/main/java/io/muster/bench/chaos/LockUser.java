@@ -52,11 +52,20 @@ record LockUser(String name, EtcdctlCalls etcdctl, FencedResource resource, Rand
                 command);
         held.set(false);
         for (Thread use : uses) {
-            use.join();
+            awaitEnd(use);
         }
         // it may have come after the loss of the lock
         var _ = Thread.interrupted();
         return done.succeeded();
+    }
+
+    // After a lost lock, the interrupt that ends each use arrives during this wait.
+    private static void awaitEnd(Thread use) {
+        try {
+            use.join();
+        } catch (InterruptedException _) {
+            awaitEnd(use);
+        }
     }
 
     private void use(long number, String holder, Duration length, AtomicBoolean held) {
