@@ -246,6 +246,19 @@ final class EngineNode {
         node.runPreVote();
     }
 
+    /// This member's view of its group. May be called from any thread.
+    RaftStatus status(long applied) {
+        var term = node.getTerm();
+        RaftEndpoint leader = term.getLeaderEndpoint();
+        MemberRole role =
+                switch (role()) {
+                    case LEADER -> MemberRole.LEADER;
+                    case CANDIDATE -> MemberRole.CANDIDATE;
+                    case FOLLOWER, LEARNER -> MemberRole.FOLLOWER;
+                };
+        return new RaftStatus(role, term.getTerm(), applied, leader == null ? 0 : MemberEndpoint.idOf(leader));
+    }
+
     /// The progress of the log. May be called from any thread; the numbers may be a moment apart.
     RaftProgress progress() {
         Map<Long, Long> matched = new HashMap<>();

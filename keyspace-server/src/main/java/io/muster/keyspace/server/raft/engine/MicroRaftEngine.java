@@ -1,8 +1,6 @@
 package io.muster.keyspace.server.raft.engine;
 
-import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
-import io.microraft.RaftRole;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.NotLeaderException;
 import io.microraft.model.message.RaftMessage;
@@ -10,15 +8,10 @@ import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.muster.keyspace.server.log.Halt;
 import io.muster.keyspace.server.log.Storage;
-import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.Scheduler;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +30,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final Outbox outbox;
     private final EngineTransport transport;
     private final GrantedVote vote;
-    private final Halt halt;
+    private final EngineHalt halt;
     private final EngineSettings settings;
     private final Scheduler scheduler;
     private final EngineThread thread;
@@ -62,7 +55,6 @@ public final class MicroRaftEngine implements RaftEngine {
     private final long committed;
     private final ElectionLog roles;
     private final EngineWatchdog watchdog = new EngineWatchdog();
-    private final AtomicBoolean halted = new AtomicBoolean();
 
     /// Creates an engine that continues from the recovered state of `storage`. It does nothing before
     /// [#start].
@@ -77,7 +69,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.scheduler = scheduler;
         this.outbox = outbox;
         this.replica = replica;
-        this.halt = halt;
+        this.halt = new EngineHalt(halt);
         this.settings = settings;
         EngineClock clock = new EngineClock(settings.heartbeat(), scheduler::nanoTime);
         long self = storage.identity().memberId();
@@ -174,16 +166,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public RaftStatus status() {
-        var term = node.node().getTerm();
-        RaftEndpoint leader = term.getLeaderEndpoint();
-        RaftRole role = node.role();
-        return new RaftStatus(
-                role == RaftRole.LEADER
-                        ? MemberRole.LEADER
-                        : role == RaftRole.CANDIDATE ? MemberRole.CANDIDATE : MemberRole.FOLLOWER,
-                term.getTerm(),
-                machine.applied(),
-                leader == null ? 0 : MemberEndpoint.idOf(leader));
+        return node.status(machine.applied());
     }
 
     @Override
@@ -331,17 +314,7 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public CompletableFuture<Boolean> handOver(LongPredicate suited) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        thread.submit(() -> {
-            Optional<RaftEndpoint> heir = bestPrepared(suited);
-            if (heir.isEmpty()) {
-                result.complete(false);
-            } else {
-                LOG.info("handing leadership over to={}", heir.get());
-                var _ = node.node()
-                        .transferLeadership(heir.get())
-                        .whenComplete((_, fault) -> result.complete(fault == null));
-            }
-        });
+        thread.submit(() -> Handover.start(node, outbox, suited, result));
         return result;
     }
 
@@ -355,14 +328,6 @@ public final class MicroRaftEngine implements RaftEngine {
         }
         heartbeat.close();
         saver.close();
-    }
-
-    private Optional<RaftEndpoint> bestPrepared(LongPredicate suited) {
-        return node.otherVoters().stream()
-                .filter(member -> node.isLeader()
-                        && outbox.isConnected(MemberEndpoint.idOf(member))
-                        && suited.test(MemberEndpoint.idOf(member)))
-                .max(Comparator.comparingLong(node::matchIndex));
     }
 
     private void reported(RaftNodeReport report) {
@@ -384,16 +349,6 @@ public final class MicroRaftEngine implements RaftEngine {
     /// hide its cause.
     public void halt(Throwable fault) {
         thread.loop().stopNow();
-        if (halted.getAndSet(true)) {
-            return;
-        }
-        LOG.error("the member cannot go on", fault);
-        halt.halt("member halted, so that it acknowledges nothing it could lose: " + describe(fault));
-    }
-
-    private static String describe(Throwable fault) {
-        String message = fault.getMessage();
-        boolean forOperators = fault instanceof IOException || fault instanceof UnusableDataDir;
-        return message == null || !forOperators ? fault.toString() : message;
+        halt.once(fault);
     }
 }
