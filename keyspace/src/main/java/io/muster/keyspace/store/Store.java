@@ -16,6 +16,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.AccessDecision;
 import io.muster.keyspace.access.AccessVerdict;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
@@ -52,6 +53,7 @@ public final class Store {
     private ExpiryQueue expiries = new ExpiryQueue();
     private volatile State state =
             new State(Tree.Directory.EMPTY_ROOT, 0, Instant.EPOCH, ClusterMembers.NONE, Access.NONE, Optional.empty());
+    private volatile ClusterRecord cluster = ClusterRecord.INITIAL;
 
     /// @param historySize the number of past indices that a watch can start from
     public Store(int historySize) {
@@ -61,8 +63,8 @@ public final class Store {
     /// Applies an entry and returns the outcomes of its commands, in order. A time stamp older than the
     /// latest one counts as the latest one, unless [Command.SetClock] was applied in between.
     ///
-    /// [Command.Expire], [Command.SetClock], [Command.PublishMember] and [Command.Adopt] have no event of their
-    /// own. Their outcome is a [Action#GET] of the bare root at the present index.
+    /// A command without an event or outcome of its own, such as [Command.Expire], returns a [Action#GET] of the
+    /// bare root at the present index.
     public List<CommandOutcome> apply(Entry entry) {
         Instant time = entry.time().isAfter(state.logTime) ? entry.time() : state.logTime;
         State s = state;
@@ -147,14 +149,20 @@ public final class Store {
         return state.access;
     }
 
+    /// The cluster version and the history ID.
+    public ClusterRecord cluster() {
+        return cluster;
+    }
+
     /// The complete state, for a snapshot.
     public StoreImage image() {
         State s = state;
-        return new StoreImage(s.index, s.logTime, s.root, s.members, hub.slots(), s.access);
+        return new StoreImage(s.index, s.logTime, s.root, s.members, hub.slots(), s.access, cluster);
     }
 
     /// Replaces the state with an image. Watches end, because they have missed events.
     public void restore(StoreImage image) {
+        cluster = image.cluster();
         expiries = ExpiryQueue.of(image.root());
         state = new State(
                 image.root(), image.index(), image.logTime(), image.members(), image.access(), expiries.next());
@@ -165,7 +173,7 @@ public final class Store {
     /// the heap. Until then, the tree must not be read. Watches end.
     public void letGo() {
         State s = state;
-        restore(new StoreImage(s.index, s.logTime, Tree.Directory.EMPTY_ROOT, s.members, List.of(), s.access));
+        restore(new StoreImage(s.index, s.logTime, Tree.Directory.EMPTY_ROOT, s.members, List.of(), s.access, cluster));
     }
 
     private CommandOutcome apply(Command command, Instant time) {
@@ -188,7 +196,15 @@ public final class Store {
             case Command.ChangeMembers change -> changeMembers(change);
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
+            case Command.SetVersions set -> settle(cluster.withSupported(set.supported()));
+            case Command.SetHistory set ->
+                settle(set.replace() || cluster.historyId() == 0 ? cluster.withHistory(set.id()) : cluster);
         };
+    }
+
+    private Outcome settle(ClusterRecord changed) {
+        cluster = changed;
+        return done();
     }
 
     private Outcome settle(Action asked, Change change) {

@@ -2,6 +2,7 @@ package io.muster.keyspace.wire;
 
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.Store;
@@ -21,8 +22,11 @@ public final class SnapshotCodec {
     private static final int WITHOUT_ACCESS = 1;
     private static final int WITHOUT_REMOVED = 2;
 
-    /// The version that this build writes.
+    /// The format that this build writes until the cluster version is raised.
     public static final int VERSION = 3;
+
+    /// The format of cluster version 2, which starts with the [ClusterRecord].
+    private static final int WITH_CLUSTER = 4;
 
     private static final int PIECE = 1 << 16;
 
@@ -62,7 +66,12 @@ public final class SnapshotCodec {
     }
 
     private static void writeUntilHistory(ByteWriter out, StoreImage image) {
-        out.octet(VERSION).number(image.index()).instant(image.logTime());
+        if (image.cluster().equals(ClusterRecord.INITIAL)) {
+            out.octet(VERSION);
+        } else {
+            ClusterCodec.write(out.octet(WITH_CLUSTER), image.cluster());
+        }
+        out.number(image.index()).instant(image.logTime());
         TreeCodec.write(out, image.root());
         out.list(List.copyOf(image.members().present().values()), MemberCodec::write);
     }
@@ -77,7 +86,8 @@ public final class SnapshotCodec {
     }
 
     private static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, VERSION);
+        int version = in.version(WITHOUT_ACCESS, WITH_CLUSTER);
+        ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
         Tree.Directory root = TreeCodec.read(in);
@@ -85,7 +95,7 @@ public final class SnapshotCodec {
         List<HistorySlot> history = readHistory(in);
         Access access = version == WITHOUT_ACCESS ? Access.NONE : AccessCodec.read(in);
         List<Long> removed = version <= WITHOUT_REMOVED ? List.of() : in.list(ByteReader::number);
-        var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access);
+        var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();
         if (image.index() < 0 || !isHistoryOf(image)) {
             throw in.malformed("has a history that does not end at its index");

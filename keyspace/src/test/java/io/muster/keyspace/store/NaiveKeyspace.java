@@ -124,6 +124,8 @@ final class NaiveKeyspace {
                 time = now;
                 yield outcome;
             }
+            case Command.SetVersions _, Command.SetHistory _ ->
+                new Event(Action.GET, alone(Key.ROOT, time), null, index);
             case Command.Adopt c -> {
                 members = c.members();
                 access = c.access();

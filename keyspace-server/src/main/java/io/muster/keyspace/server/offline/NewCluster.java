@@ -111,7 +111,8 @@ public final class NewCluster {
                 image.root().without(Backup.MACHINES),
                 image.members(),
                 image.history(),
-                image.access());
+                image.access(),
+                image.cluster());
     }
 
     private static List<Path> files(Path directory, int depth) throws IOException {

@@ -126,7 +126,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         if (objection.isEmpty()) {
             acceptor.welcomed(from.from(), this);
             acknowledgedAt = System.nanoTime();
-            answer(new byte[] {Hello.WELCOME, LinkAcknowledgements.ACKNOWLEDGEMENT});
+            answer(new byte[] {Hello.WELCOME, acceptor.acknowledgement()});
             return true;
         }
         LOG.warn("peer link refused peer={} reason=\"it {}\"", peer(), objection);
@@ -145,7 +145,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         long now = System.nanoTime();
         if (hello != null && now - acknowledgedAt >= PAUSE_NANOS) {
             acknowledgedAt = now;
-            answer(new byte[] {LinkAcknowledgements.ACKNOWLEDGEMENT});
+            answer(new byte[] {acceptor.acknowledgement()});
         }
     }
 

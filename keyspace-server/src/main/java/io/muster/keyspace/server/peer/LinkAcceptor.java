@@ -41,6 +41,10 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         return peers.objection(hello);
     }
 
+    byte acknowledgement() {
+        return LinkAcknowledgements.announcing(peers.supportedVersion());
+    }
+
     boolean isGone(Hello hello) {
         return peers.isGone(hello);
     }

@@ -47,7 +47,7 @@ final class CorruptionCheck {
     /// @param sum of the state after the entry `raftIndex`
     void taken(long raftIndex, int sum) {
         for (long member : members.get()) {
-            if (member != self && outbox.isUnderstood(member)) {
+            if (member != self && outbox.versionOf(member) > 0) {
                 ByteBuffer frame = PeerLinks.newFrame(14)
                         .put(FrameKind.CHECKSUM)
                         .putLong(raftIndex)

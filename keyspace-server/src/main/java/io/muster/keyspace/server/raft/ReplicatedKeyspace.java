@@ -100,8 +100,11 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         return (CompletableFuture<Outcome>) (CompletableFuture<?>) propose(command);
     }
 
-    /// Proposes any command. The future completes as that of [#submit].
+    /// Proposes any command that the cluster version allows. The future completes as that of [#submit].
     CompletableFuture<CommandOutcome> propose(Command command) {
+        if (command.clusterVersion() > store.cluster().version() && !(command instanceof Command.SetVersions)) {
+            return CompletableFuture.completedFuture(RaftFailures.needsVersion(command.clusterVersion()));
+        }
         Failure refusal = refusal();
         if (refusal == null && memory != null) {
             refusal = memory.refusal(command);

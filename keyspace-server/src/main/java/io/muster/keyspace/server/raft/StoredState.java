@@ -65,7 +65,13 @@ public final class StoredState {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     public static void found(Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image) {
         StoreImage begin = new StoreImage(
-                image.index(), image.logTime(), image.root(), ClusterMembers.NONE, image.history(), image.access());
+                image.index(),
+                image.logTime(),
+                image.root(),
+                ClusterMembers.NONE,
+                image.history(),
+                image.access(),
+                image.cluster().forNewCluster());
         List<Long> ids = identity.members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta = new SnapshotMeta(FIRST_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
         write(dataDir, walDir, identity, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());

@@ -12,6 +12,7 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.SnapshotContent;
@@ -172,6 +173,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeAccess(change)));
+    }
+
+    @Override
+    public ClusterRecord cluster() {
+        return ClusterRecord.INITIAL;
     }
 
     @Override

@@ -127,8 +127,11 @@ public final class SimulatedNetwork {
         }
 
         @Override
-        public boolean isUnderstood(long by) {
-            return isConnected(by);
+        public int versionOf(long member) {
+            Connection connection = connections.get(member);
+            return connection == null || connection.far == null
+                    ? 0
+                    : connection.far.settings.cluster().supportedVersion();
         }
 
         @Override

@@ -119,8 +119,8 @@ class CorruptionCheckTest {
         }
 
         @Override
-        public boolean isUnderstood(long by) {
-            return by != 9;
+        public int versionOf(long member) {
+            return member == 9 ? 0 : 2;
         }
     }
 }

@@ -69,8 +69,8 @@ class EngineTransportTest {
             }
 
             @Override
-            public boolean isUnderstood(long by) {
-                return true;
+            public int versionOf(long member) {
+                return 2;
             }
         };
         GrantedVote vote = new GrantedVote(1, new EngineClock(Duration.ofHours(1), System::nanoTime), 0);

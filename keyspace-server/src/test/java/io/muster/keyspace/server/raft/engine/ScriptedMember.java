@@ -202,8 +202,8 @@ final class ScriptedMember implements AutoCloseable {
         }
 
         @Override
-        public boolean isUnderstood(long by) {
-            return true;
+        public int versionOf(long member) {
+            return 2;
         }
     }
 }

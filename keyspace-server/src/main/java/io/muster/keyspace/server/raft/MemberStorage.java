@@ -1,0 +1,53 @@
+package io.muster.keyspace.server.raft;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.server.bootstrap.Membership;
+import io.muster.keyspace.server.log.Disk;
+import io.muster.keyspace.server.log.MemberFiles;
+import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.MeteredDisk;
+import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.raft.engine.ForcedGroup;
+import java.io.IOException;
+
+/// Opens the data directory of a starting member.
+final class MemberStorage {
+    private MemberStorage() {}
+
+    /// @throws UnusableDataDir when the member cannot start from the directory
+    static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
+        if (settings.forceNewCluster()) {
+            try (Storage storage = open(settings, machine, machine.disk())) {
+                ForcedGroup.write(storage, settings.clock().instant());
+            } catch (IOException e) {
+                throw new UnusableDataDir(
+                        "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);
+            }
+        }
+        return open(settings, machine, new MeteredDisk(machine.disk(), meters));
+    }
+
+    private static Storage open(MemberSettings settings, Machine machine, Disk disk) {
+        Membership membership = settings.membership();
+        MemberIdentity wanted = new MemberIdentity(
+                membership.clusterId(), membership.self().id(), membership.members(), membership.founders());
+        MemberFiles files =
+                machine.files().open(settings.data().dataDir(), settings.data().walDir(), wanted);
+        try {
+            return Storage.open(files, disk, machine.segments(), settings.data().retention());
+        } catch (RuntimeException e) {
+            closeAfter(e, files);
+            throw e;
+        }
+    }
+
+    static void closeAfter(RuntimeException fault, AutoCloseable opened) {
+        try {
+            opened.close();
+        } catch (Exception e) {
+            fault.addSuppressed(e);
+        }
+    }
+}

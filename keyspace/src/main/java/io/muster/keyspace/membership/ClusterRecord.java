@@ -1,0 +1,43 @@
+package io.muster.keyspace.membership;
+
+import java.util.Map;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The replicated facts about a cluster as a whole. Immutable.
+///
+/// The cluster version decides which log entries, snapshot formats and frames members may use. It never decreases.
+/// Version 1 cannot store this record, so it is [#INITIAL] until the first raise.
+///
+/// @param version the cluster version
+/// @param supported the highest version that each member supports, by member ID, as of the last report
+/// @param historyId distinguishes this history from others with the same cluster ID; 0 until it is set
+public record ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId) {
+    /// The version of a cluster that has not committed one.
+    public static final int FIRST_VERSION = 1;
+
+    /// The highest version that this build supports.
+    public static final int LATEST_VERSION = 2;
+
+    public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0);
+
+    /// Sorts by member ID, so that equal maps have equal encodings.
+    public static PSortedMap<Long, Integer> byId(Map<Long, Integer> versions) {
+        return TreePMap.from(Long::compareUnsigned, versions);
+    }
+
+    /// Records what all members support, and raises the version to the minimum.
+    public ClusterRecord withSupported(Map<Long, Integer> versions) {
+        int minimum = versions.values().stream().min(Integer::compare).orElse(version);
+        return new ClusterRecord(Math.max(version, minimum), byId(versions), historyId);
+    }
+
+    public ClusterRecord withHistory(long id) {
+        return new ClusterRecord(version, supported, id);
+    }
+
+    /// The record of another cluster that starts from this cluster's data, which may need this version.
+    public ClusterRecord forNewCluster() {
+        return new ClusterRecord(version, INITIAL.supported, 0);
+    }
+}
