@@ -16,6 +16,7 @@ import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.VersionGuard;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.keyspace.server.webclient.WebClient;
@@ -104,6 +105,11 @@ final class ClusterStart {
         if (running.founders().isEmpty()) {
             throw new StartFailure("incompatible with current running cluster: its members are not Muster servers; a"
                     + " cluster of another etcd cannot be joined");
+        }
+        Optional<String> objection =
+                VersionGuard.objection(running.version(), config.raft().maxClusterVersion());
+        if (objection.isPresent()) {
+            throw new StartFailure("incompatible with current running cluster: " + objection.get());
         }
         MemberInfo self = members.stream()
                 .filter(member -> member.name().equals(config.name()))

@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,8 @@ class EntryCodecTest {
             new Command.ChangeAccess(new AccessChange.Enable()),
             new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true),
             new Command.AsOf(Instant.parse("1969-12-31T23:59:59.999999999Z"), new Command.Delete(KEY, true, false)),
+            new Command.SetVersions(Map.of(-1L, 2, 7L, 3)),
+            new Command.SetHistory(-5, true),
             new Command.Adopt(
                     ClusterMembers.of(
                             List.of(new MemberInfo(-2, "m", List.of("http://a:2380"), List.of())), List.of(-5L)),
@@ -123,7 +126,7 @@ class EntryCodecTest {
     @Test
     void anotherFormatIsNamed() {
         var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}, 0));
-        assertEquals("batch of commands has format 9, this build reads 3: use the build that wrote it", e.getMessage());
+        assertEquals("batch of commands has format 9, this build reads 5: use the build that wrote it", e.getMessage());
     }
 
     @Test

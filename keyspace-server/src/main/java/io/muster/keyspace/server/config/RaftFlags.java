@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.raft.RaftSettings;
 import java.time.Duration;
@@ -24,7 +25,18 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
             election = RaftSettings.DEFAULT.election();
         }
         return new RaftSettings(
-                heartbeat, election, snapshotCount(), watchHistory(), values.isOn("strict-reconfig-check"));
+                heartbeat,
+                election,
+                snapshotCount(),
+                watchHistory(),
+                values.isOn("strict-reconfig-check"),
+                maxClusterVersion());
+    }
+
+    // A higher limit holds nothing back, and must not prevent a rollback to this release.
+    private int maxClusterVersion() {
+        int limit = values.count("max-cluster-version");
+        return limit > 0 ? Math.min(limit, ClusterRecord.LATEST_VERSION) : ClusterRecord.LATEST_VERSION;
     }
 
     private Duration election(Duration heartbeat, Duration election) {

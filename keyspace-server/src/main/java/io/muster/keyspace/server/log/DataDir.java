@@ -49,6 +49,7 @@ public final class DataDir implements MemberFiles {
     private final Path path;
     private final Path member;
     private final MemberIdentity identity;
+    private MemberIdentity saved;
     private final @Nullable Path walDir;
     private final FileChannel lock;
 
@@ -56,6 +57,7 @@ public final class DataDir implements MemberFiles {
         this.path = path;
         this.member = member;
         this.identity = identity;
+        this.saved = identity;
         this.walDir = walDir;
         this.lock = lock;
     }
@@ -200,8 +202,15 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
-    public void remember(List<MemberInfo> members) throws IOException {
-        writeIdentity(member, identity.among(members));
+    public synchronized void remember(List<MemberInfo> members) throws IOException {
+        saved = saved.among(members);
+        writeIdentity(member, saved);
+    }
+
+    @Override
+    public synchronized void requireVersion(int clusterVersion) throws IOException {
+        saved = saved.raisedTo(clusterVersion);
+        writeIdentity(member, saved);
     }
 
     @Override

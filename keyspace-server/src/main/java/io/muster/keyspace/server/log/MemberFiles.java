@@ -24,6 +24,9 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
     /// Saves the present members, so that the next start knows this member's cluster.
     void remember(List<MemberInfo> members) throws IOException;
 
+    /// Prevents later starts of builds that do not support this cluster version.
+    void requireVersion(int clusterVersion) throws IOException;
+
     /// Prevents every later start from this data.
     ///
     /// @return the message for the operator

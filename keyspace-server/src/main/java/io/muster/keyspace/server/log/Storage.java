@@ -104,6 +104,16 @@ public final class Storage implements AutoCloseable {
         }
     }
 
+    /// Prevents later starts of builds that do not support this cluster version. After a failure, such a build
+    /// still stops at the first entry or snapshot that it cannot read.
+    public void requireVersion(int clusterVersion) {
+        try {
+            files.requireVersion(clusterVersion);
+        } catch (IOException e) {
+            LOG.warn("cannot save the cluster version in the data directory: {}", Reason.of(e));
+        }
+    }
+
     /// Prevents every later start from this data.
     ///
     /// @return the message for the operator

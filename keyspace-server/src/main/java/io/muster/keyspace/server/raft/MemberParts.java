@@ -48,6 +48,7 @@ final class MemberParts {
     private final PendingRemovals removals;
     final PeerFigures figures;
     private final VersionRaiser versions;
+    private final VersionGuard versionGuard;
     private final MemberTracker tracker;
 
     MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
@@ -104,6 +105,8 @@ final class MemberParts {
                 this::change,
                 this::ownFigures);
         this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
+        this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
+        versionGuard.bindTo(meters);
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
         this.tracker = new MemberTracker(store, engine, links, known, storage);
         this.figures = new PeerFigures(settings.peerPort().calling());
@@ -190,6 +193,7 @@ final class MemberParts {
 
     private void tick() {
         keyspace.tick();
+        versionGuard.tick();
         versions.tick();
         publisher.tick();
         clockSetter.tick();

@@ -89,7 +89,8 @@ public final class StoredState {
             StoreImage image,
             LogRecord.Vote vote,
             List<LogRecord.Entry> entries) {
-        try (Storage storage = open(dataDir, walDir, identity)) {
+        try (Storage storage =
+                open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
             storage.save(meta, out -> StoreBytes.write(image, out));
             storage.log().append(vote);
             storage.log().append(new LogRecord.Replaced(meta.index(), meta.term()));

@@ -51,6 +51,11 @@ public final class SimulatedFiles implements MemberFiles {
     }
 
     @Override
+    public void requireVersion(int clusterVersion) {
+        identity = identity().raisedTo(clusterVersion);
+    }
+
+    @Override
     public UnusableDataDir condemn(String reason) {
         condemned = reason;
         return new UnusableDataDir("cannot be trusted: " + reason);
