@@ -47,11 +47,11 @@ public final class StoredState {
                             StoreBytes.read(state, recovered.snapshot().get().length()));
                 }
             }
-            for (LogRecord.Entry entry : recovered.entries()) {
+            storage.replay(entry -> {
                 if (Operation.decode(entry.payload()) instanceof Operation.Batch batch) {
                     store.apply(new Entry(batch.time(), batch.takeCommands()));
                 }
-            }
+            });
             return store.image();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

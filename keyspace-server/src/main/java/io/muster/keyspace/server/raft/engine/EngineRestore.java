@@ -13,6 +13,8 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,7 +35,13 @@ final class EngineRestore {
         if (vote.term() == 0) {
             return builder.setLocalEndpoint(self).setInitialGroupMembers(AbsentVoter.with(founders, founders));
         }
-        List<LogEntry> entries = storage.recovered().entries().stream()
+        List<LogRecord.Entry> stored = new ArrayList<>();
+        try {
+            storage.replay(stored::add);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<LogEntry> entries = stored.stream()
                 .map(entry -> MODELS.createLogEntryBuilder()
                         .setIndex(entry.index())
                         .setTerm(Math.toIntExact(entry.term()))

@@ -93,7 +93,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.committed = recovered.committed();
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(MessageKind.GROUP)
-                .setConfig(settings.config(clock, recovered.entries().size()))
+                .setConfig(settings.config(clock, recovered.count()))
                 .setClock(clock)
                 .setRandom(settings.random(clock, scheduler.random()))
                 .setExecutor(thread)

@@ -60,10 +60,10 @@ final class SnapshotSource {
         if (file == null || damage != null) {
             return null;
         }
-        int from = (int) ((long) file.length() * number / count);
-        int to = (int) ((long) file.length() * (number + 1) / count);
+        long from = file.length() * number / count;
+        long to = file.length() * (number + 1) / count;
         try {
-            return file.read(from, to - from);
+            return file.read(from, Math.toIntExact(to - from));
         } catch (DamagedSnapshot found) {
             damage = found;
             return null;
