@@ -7,7 +7,6 @@ import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.raft.VersionGuard;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -47,11 +46,6 @@ final class ResumedMember {
 
     /// Fails as [#of] does.
     static void check(ServerConfig config, MemberIdentity identity) throws StartFailure {
-        Optional<String> objection =
-                VersionGuard.objection(identity.clusterVersion(), config.raft().maxClusterVersion());
-        if (objection.isPresent()) {
-            throw new StartFailure("cannot use data directory " + config.dataDir() + ": " + objection.get());
-        }
         if (!config.forceNewCluster()) {
             new ResumedMember(config, identity).refuseConfigurationOfAnother();
         }

@@ -148,6 +148,8 @@ class MetricsTest {
                 etcd_store_watchers gauge
                 etcd_store_writes_failed_total counter
                 etcd_store_writes_total counter
+                muster_cluster_version gauge
+                muster_cluster_version_supported gauge
                 muster_disk_free_bytes gauge
                 muster_disk_wait_seconds gauge
                 muster_limit gauge

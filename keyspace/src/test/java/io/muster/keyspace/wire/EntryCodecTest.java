@@ -106,6 +106,11 @@ class EntryCodecTest {
         var asOf = new Command.AsOf(Instant.ofEpochSecond(2, 6), new Command.Expire());
         var adopt = new Command.Adopt(ClusterMembers.of(List.of(), List.of(7L)), Access.NONE);
         assertEquals("0302" + "0d040608" + "0e000107000000", hex(asOf, adopt));
+        var versions = new Command.SetVersions(Map.of(8L, 3, 7L, 2));
+        assertEquals("0401" + "0f0207020803", hex(versions));
+        assertEquals(
+                "0502" + "0f0207020803" + "0c0406", hex(versions, new Command.SetClock(Instant.ofEpochSecond(2, 6))));
+        assertTrue(EntryCodec.setsClock((byte) 5));
     }
 
     private static String hex(Command... commands) {

@@ -165,6 +165,10 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.engine.group().voters();
     }
 
+    int versionOf(long member) {
+        return parts.links.versionOf(member);
+    }
+
     MicroRaftEngine engine() {
         return parts.engine;
     }

@@ -36,6 +36,8 @@ final class MemberStorage {
         MemberFiles files =
                 machine.files().open(settings.data().dataDir(), settings.data().walDir(), wanted);
         try {
+            VersionGuard.check(
+                    files.identity(), settings.raft(), settings.data().dataDir());
             return Storage.open(files, disk, machine.segments(), settings.data().retention());
         } catch (RuntimeException e) {
             closeAfter(e, files);

@@ -3,11 +3,13 @@ package io.muster.keyspace.server.raft;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.store.Store;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,15 @@ public final class VersionGuard implements MeterBinder {
                 + (clusterVersion > ClusterRecord.LATEST_VERSION
                         ? "this release supports versions up to " + ClusterRecord.LATEST_VERSION + "; upgrade Muster"
                         : "--max-cluster-version is " + supported + "; remove that setting"));
+    }
+
+    /// Checks that the member may start from its data directory.
+    ///
+    /// @throws UnusableDataDir when the directory needs a higher version than the member supports
+    public static void check(MemberIdentity identity, RaftSettings settings, Path dataDir) {
+        objection(identity.clusterVersion(), settings.maxClusterVersion()).ifPresent(reason -> {
+            throw new UnusableDataDir("cannot use data directory " + dataDir + ": " + reason);
+        });
     }
 
     /// Call often, on the engine's thread.
