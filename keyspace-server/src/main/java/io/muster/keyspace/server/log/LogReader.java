@@ -25,7 +25,7 @@ final class LogReader {
     private final EntryIndex index;
     private final long snapshotIndex;
     private final long unneededThrough;
-    private LogRecord.Vote vote = new LogRecord.Vote(0, 0);
+    private final List<LogRecord.Vote> votes = new ArrayList<>();
     private long committed;
     private long lastIndex;
     private long highestIndex;
@@ -50,7 +50,7 @@ final class LogReader {
     /// @param committed the index up to which entries are known to be committed
     /// @param tail the segment to continue with; null when there is none
     record Contents(
-            LogRecord.Vote vote,
+            List<LogRecord.Vote> votes,
             List<LogRecord.Entry> entries,
             EntryIndex index,
             long committed,
@@ -107,7 +107,7 @@ final class LogReader {
         checkReaches(directory);
         index.flushed();
         long nextSequence = paths.isEmpty() ? 1 : sequenceOf(paths.getLast()) + 1;
-        return new Contents(vote, entries, index, committed, lastIndex, closed, tail, nextSequence);
+        return new Contents(votes, entries, index, committed, lastIndex, closed, tail, nextSequence);
     }
 
     // The newest segment may have been created by a process that ended before any record in it was durable.
@@ -229,7 +229,7 @@ final class LogReader {
             index.add(record, path, scan.ends().get(i - 1), scan.ends().get(i));
             switch (record) {
                 case LogRecord.Head _ -> {}
-                case LogRecord.Vote newest -> vote = newest;
+                case LogRecord.Vote vote -> votes.add(vote);
                 case LogRecord.Entry entry -> append(path, entry);
                 case LogRecord.Committed newest -> committed = Math.max(committed, newest.index());
                 case LogRecord.Truncated truncated -> truncate(truncated.fromIndex());

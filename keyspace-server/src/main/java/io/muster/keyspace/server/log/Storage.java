@@ -41,18 +41,23 @@ public final class Storage implements AutoCloseable {
 
     /// The state that was recovered when the storage was opened.
     ///
-    /// @param vote the member's term, and its vote in that term
+    /// @param votes the member's terms and votes, oldest first; all of them while it has no entries or snapshot
     /// @param snapshot the snapshot to start from; empty to start from nothing
     /// @param entries the end of the log after the snapshot, with all entries that may be uncommitted; earlier
     ///     ones stay on the disk, because they may be as large as the state, see [#replay]
     /// @param committed the index up to which they are known to be committed
     /// @param lacking whether the member was stopped before it had received the whole log, see [#setLacking]
     public record Recovered(
-            LogRecord.Vote vote,
+            List<LogRecord.Vote> votes,
             Optional<Snapshot> snapshot,
             List<LogRecord.Entry> entries,
             long committed,
             boolean lacking) {
+        /// The member's term, and its vote in that term.
+        public LogRecord.Vote vote() {
+            return LogRecord.Vote.last(votes);
+        }
+
         /// The index before the first of `entries`.
         public long entriesAfter() {
             return entries.isEmpty() ? snapshotIndex() : entries.getFirst().index() - 1;
@@ -91,20 +96,15 @@ public final class Storage implements AutoCloseable {
                         snapshotIndex, snapshot.orElseThrow().meta().term()));
                 log.flush();
             }
+            Recovered recovered = new Recovered(
+                    contents.votes(), snapshot, contents.entries(), contents.committed(), files.isLacking());
             LOG.info(
                     "log read dir={} term={} snapshotIndex={} entries={}",
                     files.wal(),
-                    contents.vote().term(),
+                    recovered.vote().term(),
                     snapshotIndex,
                     Math.max(0, contents.lastIndex() - snapshotIndex));
-            return new Storage(
-                    files,
-                    disk,
-                    retention,
-                    log,
-                    snapshots,
-                    new Recovered(
-                            contents.vote(), snapshot, contents.entries(), contents.committed(), files.isLacking()));
+            return new Storage(files, disk, retention, log, snapshots, recovered);
         } catch (IOException e) {
             throw new UnusableDataDir("cannot read the log in " + files.wal() + ": " + Reason.of(e), e);
         }
@@ -172,7 +172,7 @@ public final class Storage implements AutoCloseable {
     /// Releases the recovered entries, which the engine has taken over.
     public void forgetRecoveredEntries() {
         Recovered all = recovered;
-        recovered = new Recovered(all.vote(), all.snapshot(), List.of(), all.committed(), all.lacking());
+        recovered = new Recovered(all.votes(), all.snapshot(), List.of(), all.committed(), all.lacking());
     }
 
     public WriteAheadLog log() {

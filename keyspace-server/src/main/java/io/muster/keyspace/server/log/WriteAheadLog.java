@@ -64,7 +64,7 @@ public final class WriteAheadLog implements AutoCloseable {
         this.next = new SegmentAllocator(directory, disk);
         this.closed = new ArrayList<>(contents.closed());
         this.entries = contents.index();
-        this.vote = contents.vote();
+        this.vote = LogRecord.Vote.last(contents.votes());
         this.lastIndex = contents.lastIndex();
         this.highestIndex = lastIndex;
         next.removeLeftOver();

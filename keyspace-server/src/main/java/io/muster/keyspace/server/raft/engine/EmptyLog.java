@@ -8,6 +8,7 @@ import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.Storage;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// back, and none of them can elect a candidate that counts on a vote it has forgotten.
 ///
 /// A group of two has no majority without it. There the only other voter knows all that was acknowledged, so
-/// its log is enough.
+/// its log is enough. That does not hold once the group has a third member, even a learner: it may have become
+/// a voter and led a later term without this leader's knowledge.
 ///
 /// This state is saved before anything else that the other members send. Otherwise, after a restart with part
 /// of the log or with a recorded term, the member would seem to have forgotten nothing.
@@ -44,7 +46,7 @@ final class EmptyLog {
     private final boolean restarted;
     private final UncountedResponses uncounted;
 
-    // By term, as far as this process knows.
+    // By term, including those of earlier processes.
     private final Map<Integer, RaftEndpoint> votes = new HashMap<>();
     private boolean mayHaveForgotten;
     private boolean othersHaveOne;
@@ -60,6 +62,11 @@ final class EmptyLog {
         this.othersHaveOne = restarted;
         this.mayHaveForgotten = restarted
                 || (recovered.entries().isEmpty() && recovered.snapshot().isEmpty());
+        for (LogRecord.Vote vote : recovered.votes()) {
+            if (vote.votedFor() != 0) {
+                votes.put(Math.toIntExact(vote.term()), new MemberEndpoint(vote.votedFor()));
+            }
+        }
     }
 
     /// Whether this member counts for majorities: it may vote, stand for election and acknowledge entries.
@@ -72,8 +79,11 @@ final class EmptyLog {
         noteVote();
         if (mayHaveForgotten && !othersHaveOne && tellsOfALog(message)) {
             RaftEndpoint elected = votes.get(lastTerm(message));
-            if (node.lastIndex() > 0 || message.getSender().equals(elected)) {
-                // This member has begun the log, or has elected the leader that did.
+            if (node.lastIndex() > 0
+                    || message.getSender().equals(elected)
+                    || node.self().equals(elected)) {
+                // This member has begun the log, or took part in the election of the leader that did. If it led
+                // itself, a power failure may have taken entries that it had already sent.
                 mayHaveForgotten = false;
             } else if (elected != null && isOfAnElection(message)) {
                 // The log may be that of the leader that this member has elected. Only that leader can tell.

@@ -168,10 +168,17 @@ final class EngineNode {
         return state().isVotingMember(node.getLocalEndpoint());
     }
 
-    /// Whether the committed group has two voters, and this member is one of them.
+    RaftEndpoint self() {
+        return node.getLocalEndpoint();
+    }
+
+    /// Whether the group is this member and one other voter, with no learner and no uncommitted third member.
     boolean isOneOfTwo() {
         Collection<RaftEndpoint> voters = node.getCommittedMembers().getVotingMembers();
-        return voters.size() == 2 && voters.contains(node.getLocalEndpoint());
+        return voters.size() == 2
+                && voters.contains(self())
+                && voters.containsAll(node.getCommittedMembers().getMembers())
+                && voters.containsAll(node.getEffectiveMembers().getMembers());
     }
 
     /// The last index at which another member's log matches this leader's; -1 when this member does not

@@ -42,6 +42,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final EmptyLog emptyLog;
     private final FirstElection firstElection;
     private final LostLeader lostLeader;
+    private final SilentVoters silentVoters;
     private final UnappliedEntries unapplied;
     private final DiskSpaceGate spaceGate;
     private final DiskWait diskWait;
@@ -111,6 +112,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
         this.lostLeader = new LostLeader(node);
+        this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
         this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
         this.earlySnapshot = new EarlySnapshot(node, machine, store, settings);
         this.sizeTrigger = new LogSizeTrigger(node, settings, machine, saver);
@@ -128,6 +130,7 @@ public final class MicroRaftEngine implements RaftEngine {
         repeat(
                 () -> {
                     lostLeader.tick();
+                    silentVoters.tick();
                     sizeTrigger.tick();
                     watchdog.excuse(renewal::tick); // also reports progress
                     store.noteApplied();
