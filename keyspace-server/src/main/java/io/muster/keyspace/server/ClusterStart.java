@@ -45,6 +45,9 @@ final class ClusterStart {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
         if (present.isPresent()) {
+            if (config.forceNewCluster()) {
+                ForcedStart.check(present.get(), tls);
+            }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }
         return config.joining() ? new StartRole.Member(joined(config, tls)) : founded(config, tls);

@@ -4,6 +4,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The few facts about a member that are durable outside its log, and the places of log and snapshots. Each
@@ -31,6 +32,11 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
     ///
     /// @return the message for the operator
     UnusableDataDir condemn(String reason) throws IOException;
+
+    /// The saved history; empty when none was saved.
+    Optional<History> history();
+
+    void saveHistory(History history) throws IOException;
 
     /// Whether the log is known to lack entries.
     boolean isLacking();

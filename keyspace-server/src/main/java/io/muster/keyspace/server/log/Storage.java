@@ -133,6 +133,15 @@ public final class Storage implements AutoCloseable {
         }
     }
 
+    /// The saved history; empty when none was saved.
+    public Optional<History> history() {
+        return files.history();
+    }
+
+    public void saveHistory(History history) throws IOException {
+        files.saveHistory(history);
+    }
+
     /// Prevents every later start from this data.
     ///
     /// @return the message for the operator

@@ -40,12 +40,14 @@ final class OutboundLink implements AutoCloseable {
     private final Supplier<List<String>> peerUrls;
     private final Duration patience;
     private final Runnable onVersion;
+    private final Supplier<@Nullable Greeting> greeting;
     private final Selector selector;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private @Nullable LinkChannel wire;
+    private @Nullable Greeting greeted;
     private LinkAcknowledgements acknowledgements;
     private volatile boolean connected;
     private volatile int version;
@@ -55,9 +57,16 @@ final class OutboundLink implements AutoCloseable {
     /// @param peerUrls the addresses to connect to, requested for each attempt
     /// @param patience how long an expected acknowledgement may take before the link connects again
     /// @param onVersion called when a connection is up and its [#version] is known
-    OutboundLink(long peer, LinkDialer dialler, Supplier<List<String>> peerUrls, Duration patience, Runnable onVersion)
+    OutboundLink(
+            long peer,
+            LinkDialer dialler,
+            Supplier<List<String>> peerUrls,
+            Duration patience,
+            Runnable onVersion,
+            Supplier<@Nullable Greeting> greeting)
             throws IOException {
         this.onVersion = onVersion;
+        this.greeting = greeting;
         this.peer = peer;
         this.dialler = dialler;
         this.peerUrls = peerUrls;
@@ -91,17 +100,8 @@ final class OutboundLink implements AutoCloseable {
             if (to == null || waitingBytes > WAITING_BYTES_MAX) {
                 return false;
             }
-            if (waiting.isEmpty()) {
-                to.write(frame);
-                acknowledgements.sent(System.nanoTime());
-            }
-            if (frame.hasRemaining()) {
-                waiting.add(frame);
-                waitingBytes += frame.remaining();
-                selector.wakeup();
-            } else if (!to.isSent()) {
-                selector.wakeup();
-            }
+            greet(to);
+            write(to, frame);
             return true;
         } catch (IOException e) {
             selector.wakeup();
@@ -131,6 +131,33 @@ final class OutboundLink implements AutoCloseable {
             lock.unlock();
         }
         closeQuietly(open);
+    }
+
+    private void greet(LinkChannel to) throws IOException {
+        lock.lock();
+        try {
+            Greeting current = greeting.get();
+            if (current != null && !current.equals(greeted)) {
+                write(to, current.frame());
+                greeted = current;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void write(LinkChannel to, ByteBuffer frame) throws IOException {
+        if (waiting.isEmpty()) {
+            to.write(frame);
+            acknowledgements.sent(System.nanoTime());
+        }
+        if (frame.hasRemaining()) {
+            waiting.add(frame);
+            waitingBytes += frame.remaining();
+            selector.wakeup();
+        } else if (!to.isSent()) {
+            selector.wakeup();
+        }
     }
 
     private void run() {
@@ -170,6 +197,7 @@ final class OutboundLink implements AutoCloseable {
             up(url, dialled, acknowledged);
             onVersion.run();
             while (!closed) {
+                greet(dialled);
                 selector.select(LOOK_MILLIS);
                 selector.selectedKeys().clear();
                 if (isDeaf(key.isReadable() && readAcknowledgements(dialled, answers))) {
@@ -238,6 +266,7 @@ final class OutboundLink implements AutoCloseable {
         lock.lock();
         try {
             wire = dialled;
+            greeted = null;
             acknowledgements = new LinkAcknowledgements(patience);
             if (acknowledged) {
                 acknowledgements.received(System.nanoTime());

@@ -127,10 +127,19 @@ public final class SocketLinks implements PeerLinks {
                 && settings.cluster().isGone(hello.from());
     }
 
-    void received(long from, ByteBuffer frame) {
+    FrameReceiver newReceiver() {
+        return receiver.forConnection();
+    }
+
+    void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
+        ByteBuffer greeting = Greeting.contentOf(frame);
+        if (greeting != null) {
+            ofConnection.onGreeting(from, greeting);
+            return;
+        }
         traffic.received(from, 4 + frame.remaining());
         if (links.containsKey(from) && filter.passes(from, settings.selfId())) {
-            receiver.onFrame(from, frame);
+            ofConnection.onFrame(from, frame);
         }
     }
 
@@ -187,7 +196,13 @@ public final class SocketLinks implements PeerLinks {
                     () -> hello(id),
                     verdict -> removal.received(id, verdict),
                     settings.port().calling());
-            return new OutboundLink(id, dialler, () -> peerUrls(id), settings.patience(), () -> closeIfOutdated(id));
+            return new OutboundLink(
+                    id,
+                    dialler,
+                    () -> peerUrls(id),
+                    settings.patience(),
+                    () -> closeIfOutdated(id),
+                    receiver::greeting);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
         }

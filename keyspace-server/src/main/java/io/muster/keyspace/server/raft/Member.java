@@ -160,6 +160,12 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.appends.stats();
     }
 
+    /// The ID of the history that this member's log belongs to; 0 while it has none.
+    public long history() {
+        HistoryClaim claim = parts.history.claim();
+        return claim.holds() ? claim.history().id() : 0;
+    }
+
     /// The ids of the voters, as far as this member knows.
     public Set<Long> voters() {
         return parts.engine.group().voters();

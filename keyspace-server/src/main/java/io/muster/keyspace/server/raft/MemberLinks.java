@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberLinks implements Outbox {
     private final IntSupplier clusterVersion;
     private volatile @Nullable PeerLinks links;
+    private volatile Set<Long> excluded = Set.of();
 
     MemberLinks(IntSupplier clusterVersion) {
         this.clusterVersion = clusterVersion;
@@ -34,6 +35,17 @@ final class MemberLinks implements Outbox {
         if (open != null) {
             open.follow(members);
         }
+    }
+
+    /// Treats exactly these members as disconnected, because they belong to other histories.
+    void exclude(Set<Long> members) {
+        excluded = members;
+    }
+
+    /// Whether there is a connection, even to a member that counts as disconnected.
+    boolean isUp(long member) {
+        PeerLinks open = links;
+        return open != null && open.isConnected(member);
     }
 
     void close() {
@@ -58,11 +70,15 @@ final class MemberLinks implements Outbox {
     @Override
     public int versionOf(long member) {
         PeerLinks open = links;
-        return open == null ? 0 : open.versionOf(member);
+        return open == null || isExcluded(member) ? 0 : open.versionOf(member);
     }
 
     private boolean isAdmitted(long member) {
         int version = clusterVersion.getAsInt();
-        return version == ClusterRecord.FIRST_VERSION || versionOf(member) >= version;
+        return version == ClusterRecord.FIRST_VERSION ? !isExcluded(member) : versionOf(member) >= version;
+    }
+
+    private boolean isExcluded(long member) {
+        return !excluded.isEmpty() && excluded.contains(member);
     }
 }

@@ -50,6 +50,8 @@ final class MemberParts {
     private final VersionRaiser versions;
     private final VersionGuard versionGuard;
     private final MemberTracker tracker;
+    final OwnHistory history;
+    private final HistoryWatch histories;
 
     MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
         this.scheduler = machine.scheduler();
@@ -87,6 +89,9 @@ final class MemberParts {
                 scheduler,
                 engine::relieveMemory);
         keyspace.servedBy(engine, space, memory, corruption);
+        this.history = new OwnHistory(storage, store, engine);
+        this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
+        keyspace.belongsTo(history);
         if (settings.written() != null) {
             keyspace.knows(settings.written().takeFor(storage));
         }
@@ -116,7 +121,12 @@ final class MemberParts {
         links.open(
                 machine.network(),
                 new PeerSettings(membership.clusterId(), self, settings.peerPort(), known, election),
-                new MemberFrames(engine, keyspace, corruption, space, memory)::receive,
+                new HistoryGate(
+                        history,
+                        histories,
+                        engine,
+                        store,
+                        new MemberFrames(engine, keyspace, corruption, space, memory)::receive),
                 meters);
         CompletableFuture<Void> started = engine.start();
         while (!scheduler.await(started, election)) {
@@ -192,6 +202,7 @@ final class MemberParts {
     }
 
     private void tick() {
+        histories.tick();
         keyspace.tick();
         versionGuard.tick();
         versions.tick();

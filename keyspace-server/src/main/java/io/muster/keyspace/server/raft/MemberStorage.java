@@ -3,6 +3,7 @@ package io.muster.keyspace.server.raft;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.Disk;
+import io.muster.keyspace.server.log.History;
 import io.muster.keyspace.server.log.MemberFiles;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.MeteredDisk;
@@ -21,6 +22,8 @@ final class MemberStorage {
         if (settings.forceNewCluster()) {
             try (Storage storage = open(settings, machine, machine.disk())) {
                 ForcedGroup.write(storage, settings.clock().instant());
+                storage.saveHistory(
+                        History.assigned(History.unreserved(machine.scheduler().random())));
             } catch (IOException e) {
                 throw new UnusableDataDir(
                         "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);

@@ -58,6 +58,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     // Odd while a large snapshot is replacing the keyspace.
     private final AtomicInteger departures = new AtomicInteger();
     private @Nullable CorruptionCheck corruption;
+    private @Nullable OwnHistory history;
     private @Nullable StoreImage known;
 
     /// @param patienceNanos how long a client's request waits for the group
@@ -86,6 +87,11 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         space = spaceWatch;
         memory = memoryWatch;
         corruption = check;
+    }
+
+    /// Shows each batch to the history before it is applied.
+    void belongsTo(OwnHistory own) {
+        history = own;
     }
 
     /// Makes the next call of [#restore] use this state, which is that of the snapshot, instead of reading it.
@@ -145,6 +151,9 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     @Override
     public void apply(Operation.Batch batch, long raftIndex) {
+        if (history != null) {
+            history.applying(batch, raftIndex);
+        }
         List<Command> commands = batch.takeCommands();
         List<CommandOutcome> outcomes = store.apply(new Entry(batch.time(), commands));
         MemoryWatch watch = memory;

@@ -7,6 +7,7 @@ import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.SegmentSizes;
+import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.raft.engine.Operation;
@@ -75,6 +76,11 @@ public final class StoredState {
         List<Long> ids = identity.members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta = new SnapshotMeta(FIRST_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
         write(dataDir, walDir, identity, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
+    }
+
+    /// Whether a log is as [#found] has left it.
+    static boolean isUnused(Snapshot snapshot, long lastIndex) {
+        return snapshot.meta().index() == FIRST_INDEX && lastIndex == FIRST_INDEX;
     }
 
     /// Creates a data directory with a snapshot, the log entries after it, and a vote.

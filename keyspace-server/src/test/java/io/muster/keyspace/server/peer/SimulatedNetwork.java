@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -158,9 +159,12 @@ public final class SimulatedNetwork {
             return Hello.WELCOME;
         }
 
-        private void received(long from, ByteBuffer frame) {
-            if (connections.containsKey(from)) {
-                receiver.onFrame(from, frame);
+        private void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
+            ByteBuffer greeting = Greeting.contentOf(frame);
+            if (greeting != null) {
+                ofConnection.onGreeting(from, greeting);
+            } else if (connections.containsKey(from)) {
+                ofConnection.onFrame(from, frame);
             }
         }
     }
@@ -171,6 +175,8 @@ public final class SimulatedNetwork {
         private final long to;
         private final Deque<Frame> sent = new ArrayDeque<>();
         private @Nullable Links far;
+        private @Nullable FrameReceiver farReceiver;
+        private @Nullable Greeting greeted;
         private long silentSince;
         private boolean delivering;
 
@@ -191,6 +197,8 @@ public final class SimulatedNetwork {
                     near.removal.received(to, verdict);
                     if (verdict == Hello.WELCOME) {
                         far = there;
+                        farReceiver = there.receiver.forConnection();
+                        greeted = null;
                         silentSince = timeline.nanos();
                     }
                 }
@@ -201,12 +209,23 @@ public final class SimulatedNetwork {
             } else if (timeline.nanos() - silentSince > PATIENCE_NANOS) {
                 reset();
             }
+            greet();
+        }
+
+        private void greet() {
+            Greeting current = near.receiver.greeting();
+            if (far != null && current != null && !current.equals(greeted)) {
+                greeted = current;
+                sent.add(new Frame(timeline.nanos(), current.frame().position(4).slice()));
+                deliverAt(timeline.nanos());
+            }
         }
 
         boolean send(ByteBuffer frame) {
             if (far == null) {
                 return false;
             }
+            greet();
             ByteBuffer copy = ByteBuffer.allocate(frame.remaining() - 4)
                     .put(frame.slice(frame.position() + 4, frame.remaining() - 4))
                     .flip();
@@ -247,7 +266,7 @@ public final class SimulatedNetwork {
                 if (!sent.isEmpty()) {
                     deliverAt(sent.peek().dueNanos());
                 }
-                there.received(near.settings.selfId(), next.bytes());
+                there.received(near.settings.selfId(), next.bytes(), Objects.requireNonNull(farReceiver));
             }
         }
     }

@@ -118,6 +118,13 @@ final class EmptyLog {
         return counts() ? response : uncounted.instead(response);
     }
 
+    /// Call when the other members are known to have a log that this member's is not part of.
+    void distrust() {
+        mayHaveForgotten = true;
+        othersHaveOne = true;
+        remember.accept(true);
+    }
+
     /// Call when a write that this member has proposed since its start is applied.
     void ownWriteCommitted() {
         if (!counts()) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -215,6 +216,34 @@ public final class MicroRaftEngine implements RaftEngine {
         RaftMessage message = MessageReader.decode(from, bytes);
         transport.received(message);
         thread.submit(() -> thread.withoutQueueing(() -> hear(message)));
+    }
+
+    /// Handles a message if its sender is trusted when the engine's thread gets to it.
+    ///
+    /// @throws IllegalArgumentException when the bytes are not a message
+    public void receive(long from, ByteBuffer bytes, Supplier<Trust> trust) {
+        RaftMessage message = MessageReader.decode(from, bytes);
+        transport.received(message);
+        thread.submit(() -> {
+            if (trust.get().admits(message)) {
+                thread.withoutQueueing(() -> hear(message));
+            }
+        });
+    }
+
+    /// The index of the last entry, or of the snapshot when no entry follows it.
+    public long lastIndex() {
+        return node.lastIndex();
+    }
+
+    /// For the engine's thread.
+    public LogStart logStart() {
+        return LogStart.of(node);
+    }
+
+    /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
+    public void distrustLog() {
+        emptyLog.distrust();
     }
 
     private void hear(RaftMessage message) {
