@@ -28,9 +28,8 @@ class ForcedStartTest {
             KeyspaceServer first = servers.start(one, initial);
             KeyspaceServer second = servers.start(two, initial);
             awaitWrite(servers, one);
-            Eventually.polling("a published member", Duration.ofMillis(20))
-                    .until(() -> servers.members(two).stream()
-                            .anyMatch(member -> !member.name().isEmpty()));
+            Eventually.polling("a published member", Duration.ofMillis(20)).until(() -> servers.members(two).stream()
+                    .anyMatch(member -> !member.name().isEmpty()));
             first.close();
 
             StartFailure refusal = assertThrows(StartFailure.class, () -> servers.start(one, initial, FORCE));

@@ -7,8 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.Consistency;
 import io.muster.keyspace.Event;
+import io.muster.keyspace.Read.Consistency;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.MemberIdentity;
@@ -81,7 +82,7 @@ class HistoriesTest {
     @Test
     void survivorWithoutIdStops() throws IOException {
         cluster.close();
-        cluster = TestCluster.start(root.resolve("without-id"), 3, 10_000, 1);
+        cluster = TestCluster.startAtFirstVersion(root.resolve("without-id"), 3, 10_000);
         write(1, "/a", "first");
         bootstrapWithoutFirstMember();
         forgetHistory(1);
@@ -148,13 +149,13 @@ class HistoriesTest {
     @Test
     void upgradedClusterGetsOneIdOnceAllMembersRun() throws IOException {
         cluster.close();
-        cluster = TestCluster.start(root.resolve("upgraded"), 3, 10_000, 1);
+        cluster = TestCluster.startAtFirstVersion(root.resolve("upgraded"), 3, 10_000);
         write(1, "/a", "old");
         cluster.stopAll();
         for (long id : cluster.ids()) {
             forgetHistory(id);
         }
-        cluster.supportLatestVersion();
+        cluster.ids().forEach(each -> cluster.limitVersion(each, ClusterRecord.LATEST_VERSION));
         cluster.startMember(1);
         cluster.startMember(2);
         write(1, "/a", "new");
