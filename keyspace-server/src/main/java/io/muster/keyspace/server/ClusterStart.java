@@ -13,6 +13,7 @@ import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.log.DirectoryChecksums;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
@@ -46,7 +47,9 @@ final class ClusterStart {
         }
         if (present.isPresent()) {
             if (config.forceNewCluster()) {
-                ForcedStart.check(present.get(), tls);
+                NewHistoryCheck.ofForcedStart(present.get(), tls);
+            } else if (DirectoryChecksums.isUnused(config.dataDir())) {
+                NewHistoryCheck.ofRestore(present.get(), tls);
             }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }

@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 /// @param start the index at which this member's log began: that of the restored snapshot, or 0
 /// @param id 0 while the history has none, or this member does not know it
 /// @param index the index of the first batch, whose random number is the ID; 0 if the ID was assigned later
-public record History(long origin, long start, long id, long index) {
+/// @param settled whether all members have known the ID, so that a member with data but no ID is not one of them
+public record History(long origin, long start, long id, long index, boolean settled) {
     /// The origin of a log that an earlier build or etcd began, and of a forced start.
     public static final long UNKNOWN = 0;
 
@@ -18,18 +19,23 @@ public record History(long origin, long start, long id, long index) {
     public static final long EMPTY = 1;
 
     /// The history of a member without any data.
-    public static final History BLANK = new History(EMPTY, 0, 0, 0);
+    public static final History BLANK = from(EMPTY, 0);
 
     /// The history of a log that an earlier build or etcd wrote.
-    public static final History INHERITED = new History(UNKNOWN, 0, 0, 0);
+    public static final History INHERITED = from(UNKNOWN, 0);
 
     private static final Pattern TEXT =
             Pattern.compile("\\s*format=1\\s+origin=(\\p{XDigit}{1,16})\\s+start=(\\d{1,18})"
-                    + "\\s+id=(\\p{XDigit}{1,16})\\s+index=(\\d{1,18})\\s*");
+                    + "\\s+id=(\\p{XDigit}{1,16})\\s+index=(\\d{1,18})\\s+settled=(true|false)\\s*");
+
+    /// A history that has no ID yet.
+    public static History from(long origin, long start) {
+        return new History(origin, start, 0, 0, false);
+    }
 
     /// A history that got its ID in the middle of its log.
     public static History assigned(long id) {
-        return new History(UNKNOWN, 0, id, 0);
+        return new History(UNKNOWN, 0, id, 0, false);
     }
 
     /// Maps a random number or a digest to a value that is not reserved.
@@ -48,7 +54,16 @@ public record History(long origin, long start, long id, long index) {
 
     /// The history of this member after it has joined the other one.
     public History joining(History other) {
-        return new History(other.origin, start, other.id, other.index);
+        return new History(other.origin, start, other.id, other.index, other.settled);
+    }
+
+    /// This history once its first batch is committed.
+    public History begunBy(long batchNumber, long batchIndex) {
+        return new History(origin, start, unreserved(batchNumber), batchIndex, false);
+    }
+
+    public History asSettled() {
+        return new History(origin, start, id, index, true);
     }
 
     /// A description for messages.
@@ -61,7 +76,7 @@ public record History(long origin, long start, long id, long index) {
 
     String toText() {
         return "format=1\norigin=" + Long.toHexString(origin) + "\nstart=" + start + "\nid=" + Long.toHexString(id)
-                + "\nindex=" + index + "\n";
+                + "\nindex=" + index + "\nsettled=" + settled + "\n";
     }
 
     /// Reads the text of [#toText].
@@ -76,6 +91,7 @@ public record History(long origin, long start, long id, long index) {
                 Long.parseUnsignedLong(fields.group(1), 16),
                 Long.parseLong(fields.group(2)),
                 Long.parseUnsignedLong(fields.group(3), 16),
-                Long.parseLong(fields.group(4)));
+                Long.parseLong(fields.group(4)),
+                Boolean.parseBoolean(fields.group(5)));
     }
 }

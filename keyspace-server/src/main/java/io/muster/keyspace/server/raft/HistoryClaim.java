@@ -12,7 +12,6 @@ import java.util.List;
 /// @param unused whether its log has nothing after its start
 /// @param holds whether its log has the entry that gave the history its ID; until then it only expects that history
 /// @param published whether its own state lists it as started
-/// @param open whether the history may include members that ran an earlier build, and so have no ID
 /// @param started the members that its state lists as started
 record HistoryClaim(
         long member,
@@ -21,7 +20,6 @@ record HistoryClaim(
         boolean unused,
         boolean holds,
         boolean published,
-        boolean open,
         List<Long> started) {
     private static final int FIXED_SIZE = 4 * Long.BYTES + 5 + Integer.BYTES;
 
@@ -77,9 +75,13 @@ record HistoryClaim(
         return unused && history.start() == 0;
     }
 
-    // A member without an ID that has published itself did so either in this history or in another.
+    // A member without an ID may have run an earlier build in this history. Then it has published itself here.
     private boolean vouchesFor(HistoryClaim other) {
-        return holds && open && other.history.isInherited() && (!other.published || started.contains(other.member));
+        return holds
+                && ready
+                && !history.settled()
+                && other.history.isInherited()
+                && (!other.published || started.contains(other.member));
     }
 
     ByteBuffer encode() {
@@ -88,7 +90,7 @@ record HistoryClaim(
                 .putLong(history.start())
                 .putLong(history.id())
                 .putLong(history.index());
-        for (boolean flag : new boolean[] {ready, unused, holds, published, open}) {
+        for (boolean flag : new boolean[] {history.settled(), ready, unused, holds, published}) {
             bytes.put((byte) (flag ? 1 : 0));
         }
         bytes.putInt(started.size());
@@ -110,8 +112,7 @@ record HistoryClaim(
         }
         return new HistoryClaim(
                 member,
-                new History(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong()),
-                bytes.get() != 0,
+                new History(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.get() != 0),
                 bytes.get() != 0,
                 bytes.get() != 0,
                 bytes.get() != 0,

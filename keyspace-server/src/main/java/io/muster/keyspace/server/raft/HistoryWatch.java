@@ -8,6 +8,7 @@ import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.store.Store;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,14 +24,14 @@ import org.slf4j.LoggerFactory;
 final class HistoryWatch {
     static final String REMEDY = "Its data directory is unchanged. To keep the other members' data, remove this"
             + " member (etcdctl member remove) and add it again with an empty data directory. To keep this member's"
-            + " data, stop the others, start it once with --force-new-cluster, and add them again. To restore a"
+            + " data, stop the others, start it once with --force-new-cluster, and add them again, emptied. To restore a"
             + " snapshot, stop all members first and restore each from the same file";
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
     // A member that returns with other data may be connected a moment before its new claim arrives.
     private static final long CONFIRMATION_NANOS = 1_000_000_000L;
 
-    private record Peer(HistoryClaim claim, boolean witnessed) {}
+    private record Peer(HistoryClaim claim, boolean witnessed, long receivedNanos) {}
 
     private final OwnHistory own;
     private final MicroRaftEngine engine;
@@ -39,7 +40,7 @@ final class HistoryWatch {
     private final ReplicatedKeyspace keyspace;
     private final Scheduler scheduler;
     private final Map<Long, Peer> peers = new TreeMap<>();
-    private Set<Long> foreign = Set.of();
+    private volatile Set<Long> foreign = Set.of();
     private boolean outnumbered;
     private long outnumberedSince;
     private volatile boolean recording;
@@ -63,7 +64,7 @@ final class HistoryWatch {
     ///
     /// @param witnessed whether the same connection began before the member knew the ID of its history
     void claimed(HistoryClaim claim, boolean witnessed) {
-        peers.put(claim.member(), new Peer(claim, witnessed));
+        peers.put(claim.member(), new Peer(claim, witnessed, scheduler.nanoTime()));
         if (own.claim().ready()) {
             compare();
         }
@@ -75,12 +76,18 @@ final class HistoryWatch {
         own.inheritUnlessIdentified();
     }
 
+    /// The members whose last claim was of another history, connected or not. May be called from any thread.
+    Set<Long> strangers() {
+        return foreign;
+    }
+
     /// Call often, once the engine has started.
     void tick() {
         peers.keySet().removeAll(store.members().removed());
         compare();
         stopIfOutnumbered();
         record();
+        settle();
     }
 
     private void compare() {
@@ -130,7 +137,9 @@ final class HistoryWatch {
         outnumbered = !own.claim().isBlank() && 2 * others.size() + (givesWay ? 1 : 0) > voters.size();
         if (!before) {
             outnumberedSince = scheduler.nanoTime();
-        } else if (outnumbered && scheduler.nanoTime() - outnumberedSince >= CONFIRMATION_NANOS) {
+        }
+        boolean confirmed = scheduler.nanoTime() - outnumberedSince >= CONFIRMATION_NANOS;
+        if (outnumbered && (confirmed || others.stream().allMatch(this::isRecent))) {
             String theirs = others.stream()
                     .map(other -> "member " + Long.toHexString(other.member()) + " has "
                             + other.history().describe())
@@ -154,6 +163,26 @@ final class HistoryWatch {
             var _ = keyspace.propose(new Command.SetHistory(id, history.hasId()))
                     .whenComplete((_, _) -> recording = false);
         }
+    }
+
+    private void settle() {
+        HistoryClaim self = own.claim();
+        if (self.holds() && !self.history().settled() && store.cluster().version() > ClusterRecord.FIRST_VERSION) {
+            Set<Long> missing = new HashSet<>(engine.group().members());
+            missing.addAll(store.members().present().keySet());
+            missing.remove(self.member());
+            claims().stream()
+                    .filter(other -> other.history().id() == self.history().id())
+                    .forEach(other -> missing.remove(other.member()));
+            if (missing.isEmpty()) {
+                own.settle();
+            }
+        }
+    }
+
+    private boolean isRecent(HistoryClaim other) {
+        Peer peer = peers.get(other.member());
+        return peer != null && scheduler.nanoTime() - peer.receivedNanos() < CONFIRMATION_NANOS;
     }
 
     private List<HistoryClaim> claims() {

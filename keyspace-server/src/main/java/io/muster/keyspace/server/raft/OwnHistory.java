@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.raft;
 
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.History;
 import io.muster.keyspace.server.log.Snapshot;
@@ -68,11 +67,11 @@ final class OwnHistory {
             if (lastIndex == 0) {
                 found = History.BLANK;
             } else if (lastIndex == saved.start()) {
-                found = new History(saved.origin(), saved.start(), 0, 0);
+                found = History.from(saved.origin(), saved.start());
             } else if (saved.equals(History.INHERITED)
                     && snapshot != null
                     && StoredState.isUnused(snapshot, lastIndex)) {
-                found = new History(digest(snapshot), lastIndex, 0, 0);
+                found = History.from(digest(snapshot), lastIndex);
             }
             if (!found.equals(saved)) {
                 storage.saveHistory(found);
@@ -110,7 +109,7 @@ final class OwnHistory {
         if (!history.hasId()) {
             change(
                     store.members().present().isEmpty()
-                            ? new History(history.origin(), history.start(), History.unreserved(batch.number()), index)
+                            ? history.begunBy(batch.number(), index)
                             : history.joining(History.INHERITED));
         } else if (logHolds(history)) {
             announce();
@@ -168,6 +167,13 @@ final class OwnHistory {
         change(history.joining(other.history()));
     }
 
+    /// Call when every member knows the ID and no earlier build can join any more.
+    void settle() {
+        history = history.asSettled();
+        save();
+        announce();
+    }
+
     private void change(History next) {
         history = next;
         holds = false;
@@ -204,9 +210,7 @@ final class OwnHistory {
 
     private HistoryClaim currentClaim() {
         boolean unused = engine.lastIndex() == history.start();
-        boolean open = history.index() == 0 || store.cluster().version() == ClusterRecord.FIRST_VERSION;
-        return new HistoryClaim(
-                self, history, ready, unused, holds, ready ? started.contains(self) : !unused, ready && open, started);
+        return new HistoryClaim(self, history, ready, unused, holds, ready ? started.contains(self) : !unused, started);
     }
 
     // Snapshots come only from members that hold the history.

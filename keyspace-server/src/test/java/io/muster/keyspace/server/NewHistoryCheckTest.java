@@ -6,20 +6,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.log.Directories;
+import io.muster.keyspace.server.offline.Backup;
+import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("integration")
-class ForcedStartTest {
+class NewHistoryCheckTest {
     private static final String FORCE = "--force-new-cluster";
 
     @Test
-    void refusedWhileTheClusterHasAQuorum(@TempDir Path root) throws Exception {
+    void forcedStartIsRefusedWhileTheClusterHasAQuorum(@TempDir Path root) throws Exception {
         try (Servers servers = new Servers(root)) {
             Place one = servers.place("one");
             Place two = servers.place("two");
@@ -48,6 +51,33 @@ class ForcedStartTest {
             servers.start(one, initial, FORCE);
             awaitWrite(servers, one);
             assertEquals(1, servers.members(one).size());
+        }
+    }
+
+    @Test
+    void restoredMemberIsRefusedByAClusterAtTheFirstVersion(@TempDir Path root) throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place one = servers.place("one");
+            Place two = servers.place("two");
+            String listed = one.listed() + "," + two.listed();
+            String[] flags = {"--initial-cluster=" + listed, "--initial-cluster-token=t", "--max-cluster-version=1"};
+            KeyspaceServer first = servers.start(one, flags);
+            servers.start(two, flags);
+            Eventually.polling("both members to publish", Duration.ofMillis(20))
+                    .until(() -> servers.members(two).stream()
+                            .noneMatch(member -> member.name().isEmpty()));
+            first.close();
+            Place restored = one.withData(root.resolve("restored"));
+            NewCluster.of("one", listed, "t", List.of(one.peerUrl()))
+                    .begin(
+                            restored.dataDir(),
+                            null,
+                            Backup.of(one.dataDir(), null, root).image());
+
+            StartFailure refusal = assertThrows(StartFailure.class, () -> servers.start(restored, flags));
+
+            String message = String.valueOf(refusal.getMessage());
+            assertTrue(message.contains("another history") && message.contains(two.peerUrl()), message);
         }
     }
 
