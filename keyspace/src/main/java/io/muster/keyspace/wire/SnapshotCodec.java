@@ -85,7 +85,7 @@ public final class SnapshotCodec {
         out.list(List.copyOf(image.members().removed()), ByteWriter::number);
     }
 
-    private static StoreImage read(ByteReader in) {
+    static StoreImage read(ByteReader in) {
         int version = in.version(WITHOUT_ACCESS, WITH_CLUSTER);
         ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();

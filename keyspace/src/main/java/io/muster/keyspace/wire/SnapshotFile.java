@@ -5,7 +5,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
 /// format, the bytes of [SnapshotCodec], and the SHA-256 of everything before. So a truncated file is
@@ -13,6 +12,7 @@ import java.util.Arrays;
 public final class SnapshotFile {
     private static final byte[] BEGINNING = "MUSTSNP1".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST = 32;
+    private static final int PIECE = 1 << 16;
 
     private SnapshotFile() {}
 
@@ -40,22 +40,95 @@ public final class SnapshotFile {
         void writeTo(ByteSink to);
     }
 
+    /// The bytes of a file, which may be larger than an array or the heap.
+    public interface Bytes {
+        long length();
+
+        /// Like [ByteSource#give], from `position` on. Nothing beyond the length is asked for.
+        int read(long position, byte[] into, int offset, int room);
+    }
+
+    private record InArray(ByteBuffer bytes) implements Bytes {
+        @Override
+        public long length() {
+            return bytes.limit();
+        }
+
+        @Override
+        public int read(long position, byte[] into, int offset, int room) {
+            bytes.get((int) position, into, offset, room);
+            return room;
+        }
+    }
+
+    /// Like [#read(Bytes)], for a file in memory.
+    public static Content read(byte[] file) {
+        return read(new InArray(ByteBuffer.wrap(file)));
+    }
+
     /// Reads a whole file.
     ///
     /// @throws MalformedBytesException naming the fault of the file
-    public static Content read(byte[] file) {
-        int end = file.length - DIGEST;
-        if (end < BEGINNING.length || !Arrays.equals(file, 0, BEGINNING.length, BEGINNING, 0, BEGINNING.length)) {
+    public static Content read(Bytes file) {
+        return read(file, true);
+    }
+
+    /// Like [#read(Bytes)], but the values in the tree are empty, so they need no memory.
+    public static Content readWithoutValues(Bytes file) {
+        return read(file, false);
+    }
+
+    private static Content read(Bytes file, boolean withValues) {
+        int hash = check(file);
+        long end = file.length() - DIGEST;
+        ByteReader in = new ByteReader("snapshot", part(file, BEGINNING.length, end), end - BEGINNING.length);
+        StoreImage image = SnapshotCodec.read(withValues ? in : in.withoutValues());
+        return new Content(image, hash, image.root().size());
+    }
+
+    /// Verifies the checksum of a file.
+    ///
+    /// @return see [Content#hash]
+    /// @throws MalformedBytesException naming the fault of the file
+    public static int check(Bytes file) {
+        long end = file.length() - DIGEST;
+        if (end < BEGINNING.length || !hasAt(file, 0, BEGINNING)) {
             throw new MalformedBytesException("is not a snapshot of a Muster keyspace");
         }
         MessageDigest digest = digest();
-        digest.update(file, 0, end);
+        copy(part(file, 0, end), digest::update);
         byte[] sum = digest.digest();
-        if (!Arrays.equals(sum, 0, DIGEST, file, end, file.length)) {
+        if (!hasAt(file, end, sum)) {
             throw new MalformedBytesException("is damaged or cut short: its checksum does not fit");
         }
-        StoreImage image = SnapshotCodec.decode(Arrays.copyOfRange(file, BEGINNING.length, end));
-        return new Content(image, ByteBuffer.wrap(sum).getInt(), image.root().size());
+        return ByteBuffer.wrap(sum).getInt();
+    }
+
+    private static boolean hasAt(Bytes file, long position, byte[] expected) {
+        ByteBuffer found = ByteBuffer.allocate(expected.length);
+        copy(part(file, position, position + expected.length), found::put);
+        return found.flip().equals(ByteBuffer.wrap(expected));
+    }
+
+    private static void copy(ByteSource from, ByteSink to) {
+        byte[] piece = new byte[PIECE];
+        for (int count = from.give(piece, 0, PIECE); count > 0; count = from.give(piece, 0, PIECE)) {
+            to.take(piece, 0, count);
+        }
+    }
+
+    private static ByteSource part(Bytes file, long start, long end) {
+        return new ByteSource() {
+            private long position = start;
+
+            @Override
+            public int give(byte[] into, int offset, int room) {
+                int count =
+                        position == end ? 0 : file.read(position, into, offset, (int) Math.min(room, end - position));
+                position += Math.max(0, count);
+                return count;
+            }
+        };
     }
 
     private static MessageDigest digest() {
