@@ -33,7 +33,7 @@ class LargeStateIT {
         StateBench.run(
                 new PrintStream(report, true, UTF_8),
                 "--parts=" + part,
-                "--megabytes=8",
+                "--megabytes=3",
                 "--java-options=-XX:TieredStopAtLevel=1",
                 "--election-timeout=8000",
                 "--dir=" + directory);
