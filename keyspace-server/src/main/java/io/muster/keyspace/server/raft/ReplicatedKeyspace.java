@@ -94,7 +94,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         history = own;
     }
 
-    /// Makes the next call of [#restore] use this state, which is that of the snapshot, instead of reading it.
+    /// Makes the next call of [#load] use this state, which is that of the snapshot, instead of reading it.
     void knows(@Nullable StoreImage state) {
         known = state;
     }
@@ -199,24 +199,35 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     }
 
     @Override
-    public void restore(InputStream snapshot, long length) throws IOException {
-        if (known != null) {
-            store.restore(known);
-            known = null;
-            clock.set(store.logTime());
-            return;
-        }
+    public int clusterVersion() {
+        return store.cluster().version();
+    }
+
+    @Override
+    public void makeRoom(long length) {
         // The heap need not have room for both the old and the new keyspace.
-        boolean large = length > Runtime.getRuntime().maxMemory() / 4;
-        if (large) {
+        if (length > Runtime.getRuntime().maxMemory() / 4) {
             departures.incrementAndGet();
             store.letGo();
         }
-        store.restore(StoreBytes.read(snapshot, length));
-        if (large) {
-            departures.incrementAndGet();
-        }
-        clock.set(store.logTime());
+    }
+
+    @Override
+    public Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException {
+        StoreImage image = known == null ? StoreBytes.read(snapshot, length) : known;
+        known = null;
+        return () -> {
+            store.restore(image);
+            if (isEmptied()) {
+                departures.incrementAndGet();
+            }
+            clock.set(store.logTime());
+        };
+    }
+
+    /// Whether the keys are dropped, to make room for those of a large snapshot.
+    boolean isEmptied() {
+        return departures.get() % 2 != 0;
     }
 
     /// Handles a frame that is not the engine's.
@@ -239,9 +250,9 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     /// Fails or repeats requests that have waited too long. Call often.
     void tick() {
-        for (var state = askedForState.poll(); state != null; state = askedForState.poll()) {
+        while (!askedForState.isEmpty() && !isEmptied()) {
             StoreImage image = store.image();
-            state.complete(out -> StoreBytes.write(image, out));
+            askedForState.remove().complete(out -> StoreBytes.write(image, out));
         }
         writes.tick();
         reads.tick();

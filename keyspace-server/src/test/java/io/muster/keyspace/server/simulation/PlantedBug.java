@@ -54,7 +54,8 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "mixed-snapshots",
                     "Parts of two leaders' snapshots are mixed.",
-                    Mutation.returns("server.raft.engine.MessageFilter", "forgetPartsOfOtherTerms", 0)),
+                    Mutation.returns("server.raft.engine.IncomingSnapshot", "isSame", 1),
+                    Mutation.returns("server.raft.engine.IncomingSnapshot", "matches", 1)),
             bug(
                     "stale-acknowledgements",
                     "Acknowledgements of earlier terms count.",
@@ -66,7 +67,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "kept-promotion",
                     "A learner whose promotion was taken back wants to lead.",
-                    Mutation.returns("server.raft.engine.ContradictedChange", "lookAt", 0),
+                    Mutation.returns("server.raft.engine.SnapshotReceiver", "dropUncommitted", 0),
                     Mutation.returns("server.raft.engine.EngineNode", "isVoter", 1)),
             bug(
                     "early-promotion",
@@ -120,15 +121,11 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "unanswered-snapshot",
                     "A follower does not answer to a snapshot that it needs not.",
-                    Mutation.returns("server.raft.engine.SnapshotBoundary", "isBehind", 0)),
+                    Mutation.returns("server.raft.engine.SnapshotReceiver", "acknowledge", 0)),
             bug(
                     "trusted-follower",
                     "A leader never sends again what a member had acknowledged and lost.",
                     Mutation.returns("server.raft.engine.ForgottenEntries", "lookAt", 0)),
-            bug(
-                    "missing-entries",
-                    "The log claims entries that it lacks.",
-                    Mutation.returns("server.raft.engine.EarlySnapshot", "applied", 0)),
             bug(
                     "blind-watch",
                     "A watch does not look into the history.",

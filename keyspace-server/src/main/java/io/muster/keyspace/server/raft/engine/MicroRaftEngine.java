@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// MicroRaft safely: [EngineClock], [EngineStore], [EngineStateMachine], [MessageFilter],
 /// [SnapshotBoundary], [LostLeader], [UndecidedElection], [GrantedVote], [ReadIndexRounds],
 /// [EngineMembership], [Reconfiguration], [AbsentVoter], [EmptyLog], [FirstElection], [ForgottenEntries],
-/// [ContradictedChange], [EarlySnapshot].
+/// [StateTransfer].
 public final class MicroRaftEngine implements RaftEngine {
     private static final Logger LOG = LoggerFactory.getLogger(MicroRaftEngine.class);
     private static final Duration PATIENCE_TO_STOP = Duration.ofSeconds(10);
@@ -36,10 +36,9 @@ public final class MicroRaftEngine implements RaftEngine {
     private final Scheduler scheduler;
     private final EngineThread thread;
     private final EngineStateMachine machine;
-    private final SnapshotSaver saver;
+    private final EngineRestore restore;
     private final EngineStore store;
     private final EngineNode node;
-    private final MessageFilter filter;
     private final EmptyLog emptyLog;
     private final FirstElection firstElection;
     private final LostLeader lostLeader;
@@ -48,9 +47,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final DiskSpaceGate spaceGate;
     private final DiskWait diskWait;
     private final SlowDiskHeartbeat heartbeat;
-    private final LogSizeTrigger sizeTrigger;
-    private final EarlySnapshot earlySnapshot;
-    private final SnapshotRenewal renewal;
+    private final StateTransfer transfer;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
@@ -76,26 +73,18 @@ public final class MicroRaftEngine implements RaftEngine {
         EngineClock clock = new EngineClock(settings.heartbeat(), scheduler::nanoTime);
         long self = storage.identity().memberId();
         this.vote = new GrantedVote(self, clock, clock.engineMillis(settings.election()));
-        this.transport = new EngineTransport(outbox, appends, vote, watchdog, this::mayStand, this::limited);
+        this.transport = new EngineTransport(outbox, appends, vote, this::instead, this::mayStand, this::limited);
         this.roles = new ElectionLog(self);
         this.thread =
                 new EngineThread(scheduler.newLoop("raft-" + Long.toHexString(self), this::halt), clock, this::delayed);
-        this.saver = new SnapshotSaver(storage, scheduler, this::halt);
-        this.machine = new EngineStateMachine(
-                replica,
-                saver,
-                watchdog,
-                settings.sizes().partBytes(),
-                this::halt,
-                this::groupMayHaveChanged,
-                this::applied);
+        this.machine = new EngineStateMachine(replica, this::halt, this::groupMayHaveChanged, this::applied);
         this.diskWait = new DiskWait(clock, settings.diskWaitMax(), scheduler::nanoTime);
-        this.store = new EngineStore(storage, saver, diskWait, this::halt, machine::applied);
+        this.store = new EngineStore(storage, diskWait, this::halt, machine::applied);
         Storage.Recovered recovered = storage.recovered();
         this.committed = recovered.committed();
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(MessageKind.GROUP)
-                .setConfig(settings.config(clock, recovered.count()))
+                .setConfig(settings.config(clock, recovered.entries().size()))
                 .setClock(clock)
                 .setRandom(settings.random(clock, scheduler.random()))
                 .setExecutor(thread)
@@ -104,20 +93,28 @@ public final class MicroRaftEngine implements RaftEngine {
                 .setTransport(transport)
                 .setModelFactory(new GroupChangeEntry.Models())
                 .setRaftNodeReportListener(this::reported);
-        this.node = new EngineNode(
-                EngineRestore.begin(builder, storage, settings.sizes().partBytes())
-                        .build());
+        this.restore = new EngineRestore(storage);
+        this.node = new EngineNode(restore.begin(builder).build());
         this.unapplied = new UnappliedEntries(node);
         this.spaceGate = new DiskSpaceGate(node, unapplied, store);
-        this.filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
+        MessageFilter filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
         this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
         this.lostLeader = new LostLeader(node);
         this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
         this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
-        this.earlySnapshot = new EarlySnapshot(node, machine, store, settings);
-        this.sizeTrigger = new LogSizeTrigger(node, settings, machine, saver);
-        this.renewal = new SnapshotRenewal(node, store, storage.snapshots(), settings);
+        this.transfer = new StateTransfer(
+                node,
+                thread,
+                machine,
+                store,
+                filter,
+                storage,
+                replica,
+                settings,
+                scheduler,
+                transport::send,
+                this::halt);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);
         storage.forgetRecoveredEntries();
@@ -126,14 +123,13 @@ public final class MicroRaftEngine implements RaftEngine {
     /// Starts to take part in the group. Completes when all entries that this member knows to be committed
     /// are applied.
     public CompletableFuture<Void> start() {
-        thread.loop().start();
         heartbeat.start(watchdog);
         repeat(
                 () -> {
                     lostLeader.tick();
                     silentVoters.tick();
-                    sizeTrigger.tick();
-                    watchdog.excuse(renewal::tick); // also reports progress
+                    transfer.tick();
+                    watchdog.progressed();
                     store.noteApplied();
                     store.lookForRoom();
                 },
@@ -141,13 +137,24 @@ public final class MicroRaftEngine implements RaftEngine {
         CompletableFuture<Void> started = new CompletableFuture<>();
         // This must be one task: another member can make this one a candidate at any moment, and a
         // candidate applies nothing.
-        thread.submit(() -> thread.withoutQueueing(() -> {
+        thread.submit(() -> recover(started));
+        thread.loop().start();
+        return started;
+    }
+
+    private void recover(CompletableFuture<Void> started) {
+        try {
+            watchdog.excuse(() -> restore.recover(machine));
+        } catch (RuntimeException | Error fault) {
+            startedWith(fault, started);
+            return;
+        }
+        thread.withoutQueueing(() -> {
             var _ = node.node()
                     .start()
                     .thenRun(this::applyWhatIsCommitted)
                     .whenComplete((_, fault) -> startedWith(fault, started));
-        }));
-        return started;
+        });
     }
 
     private void startedWith(@Nullable Throwable fault, CompletableFuture<Void> started) {
@@ -247,16 +254,15 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     private void hear(RaftMessage message) {
-        ContradictedChange.lookAt(message, node);
         ForgottenEntries.lookAt(message, node);
         if (!vote.ignores(message)) {
-            emptyLog.hear(message, allowed -> firstElection.hear(allowed, filter::handle));
+            emptyLog.hear(message, allowed -> firstElection.hear(allowed, transfer::handle));
         }
     }
 
     private void applied(long index) {
         watchdog.progressed();
-        earlySnapshot.applied(index);
+        transfer.applied(index);
     }
 
     private Runnable delayed(Runnable task) {
@@ -265,7 +271,11 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // The transport is created first.
     private RaftMessage limited(RaftMessage response) {
-        return emptyLog.limited(response);
+        return CommitHint.addTo(emptyLog.limited(response), node.commitIndex());
+    }
+
+    private RaftMessage instead(long to, RaftMessage message) {
+        return transfer.instead(to, message);
     }
 
     /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
@@ -286,7 +296,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // In Raft, a member may vote before it knows that it is a voter, but it may not stand for election.
     private boolean mayStand() {
-        return emptyLog.counts() && node.isVoter();
+        return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
     }
 
     /// Handles a heartbeat of a member whose disk is slow.
@@ -330,12 +340,12 @@ public final class MicroRaftEngine implements RaftEngine {
 
     /// Soon drops as much of the log as possible, because memory is short.
     public void relieveMemory() {
-        thread.submit(earlySnapshot::relieve);
+        thread.submit(transfer::relieveMemory);
     }
 
     /// Retries to save a snapshot for which there was no space.
     public void retrySnapshot() {
-        saver.retry();
+        thread.submit(transfer::retrySnapshot);
     }
 
     @Override
@@ -359,7 +369,7 @@ public final class MicroRaftEngine implements RaftEngine {
             thread.loop().stopNow();
         }
         heartbeat.close();
-        saver.close();
+        transfer.close();
     }
 
     private void reported(RaftNodeReport report) {

@@ -106,7 +106,7 @@ class ContradictedChangeTest {
                         .setSnapshotChunkIndex(0)
                         .setSnapshotChunkCount(1)
                         .setGroupMembersView(group)
-                        .setOperation(SnapshotPart.received(0, 1, state))
+                        .setOperation(SnapshotPart.of(state, null))
                         .build())
                 .setSnapshottedMembers(List.of(THIRD))
                 .setGroupMembersView(group)

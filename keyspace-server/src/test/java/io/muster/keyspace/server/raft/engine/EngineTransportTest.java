@@ -78,7 +78,7 @@ class EngineTransportTest {
                 outbox,
                 new AppendMeter(System::nanoTime),
                 vote,
-                new EngineWatchdog(),
+                (_, message) -> message,
                 () -> mayStand,
                 message -> message);
     }

@@ -144,9 +144,6 @@ final class ScriptedMember implements AutoCloseable {
     /// Sends it a message, in the name of whom the message says.
     void receive(RaftMessage message) throws IOException {
         ByteBuffer frame = MessageWriter.encode(message);
-        if (frame == null) {
-            throw new IllegalArgumentException("the message carries a part that has no bytes");
-        }
         engine.receive(MemberEndpoint.idOf(message.getSender()), frame.position(5));
     }
 

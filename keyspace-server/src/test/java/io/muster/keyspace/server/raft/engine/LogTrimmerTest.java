@@ -5,13 +5,18 @@ import static io.muster.keyspace.server.raft.engine.BenchNode.SECOND;
 import static io.muster.keyspace.server.raft.engine.BenchNode.THIRD;
 import static io.muster.keyspace.server.raft.engine.BenchNode.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.microraft.impl.log.RaftLog;
 import io.microraft.model.log.LogEntry;
+import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
+import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.raft.engine.ScriptedLeader.State;
 import java.io.IOException;
@@ -24,11 +29,23 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A member takes a snapshot every 100 entries, and its leader another number of them: what it has of the log begins
 /// with the leader's snapshot at 95 when its own is due.
-class EarlySnapshotTest {
+class LogTrimmerTest {
     private static final ScriptedLeader LEADER = new ScriptedLeader(SECOND, 1);
 
     @TempDir
     private Path root;
+
+    /// Why the engine must not trim its log itself. If this fails, the engine has learned it.
+    @Test
+    void theEngineAloneTakesEntriesForThereThatAreNot() {
+        List<LogEntry> entries = LongStream.rangeClosed(51, 60)
+                .mapToObj(index -> BenchNode.entry(index, 1))
+                .toList();
+        RaftLog log = RaftLog.restore(200, snapshot(50), entries);
+        log.setSnapshot(snapshot(52), 52 - 10);
+        assertTrue(log.containsLogEntry(45));
+        assertThrows(NullPointerException.class, () -> log.getLogEntry(45));
+    }
 
     /// The laggard has nothing, and is asked for one entry after the other, from the end of the log on.
     @Test
@@ -39,12 +56,16 @@ class EarlySnapshotTest {
             var _ = member.awaitSent(AppendEntriesSuccessResponse.class, sent -> sent.getLastLogIndex() == 100);
             TestCluster.eventually("its own snapshot", () -> snapshots(member).equals(List.of(95L, 100L)));
             lead(member);
-            while (member.awaitSent(RaftMessage.class, EarlySnapshotTest::isForAFollower)
+            while (member.awaitSent(RaftMessage.class, LogTrimmerTest::isForAFollower)
                     instanceof AppendEntriesRequest request) {
                 member.receive(refusalOf(request));
             }
             assertEquals(List.of(), member.halts());
         }
+    }
+
+    private static SnapshotEntry snapshot(long index) {
+        return SnapshotMarks.of(new SnapshotMeta(index, 1, new SnapshotMeta.Group(0, List.of(1L), List.of(1L))));
     }
 
     private static boolean isForAFollower(RaftMessage sent) {
