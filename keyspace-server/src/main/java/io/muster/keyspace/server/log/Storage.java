@@ -63,11 +63,6 @@ public final class Storage implements AutoCloseable {
             return entries.isEmpty() ? snapshotIndex() : entries.getFirst().index() - 1;
         }
 
-        /// The number of all entries after the snapshot.
-        public int count() {
-            return Math.toIntExact(entriesAfter() - snapshotIndex() + entries.size());
-        }
-
         private long snapshotIndex() {
             return snapshot.map(found -> found.meta().index()).orElse(0L);
         }
