@@ -31,7 +31,10 @@ final class CatchUpStream {
     // A snapshot is renewed before it is sent if the log after it is larger than this share of it.
     private static final int STALE_SHARE = 5;
 
+    // The most that one append request carries. It must fit into one frame, see [MessageWriter].
+    private static final int PARTS_PER_REQUEST = 3;
     private static final int ENTRIES_PER_REQUEST = 4096;
+
     private static final long NEVER = Long.MAX_VALUE;
 
     /// What all streams of a member share.
@@ -256,7 +259,7 @@ final class CatchUpStream {
             long previousTerm = known.index == after
                     ? known.term
                     : storage.log().read(after, after, 1).getFirst().term();
-            List<LogRecord.Entry> stored = storage.log().read(after + 1, through, partBytes);
+            List<LogRecord.Entry> stored = storage.log().read(after + 1, through, PARTS_PER_REQUEST * partBytes);
             return Optional.of(new Entries(
                     previousTerm, stored.stream().map(TransferMessages::entry).toList()));
         } catch (IOException e) {
