@@ -29,6 +29,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -123,13 +124,14 @@ final class SnapshotCommands {
             String founders,
             String token,
             List<String> peerUrls,
+            OptionalLong bump,
             DataDirCommands.DataDirPaths to,
             Terminal terminal)
             throws CommandFailure {
         SnapshotFile.Content content = read(name, SnapshotFile::read);
         try {
             NewCluster cluster = NewCluster.of(member, founders, token, peerUrls);
-            return new DataDirCommands(terminal).restore(cluster, to, content.image());
+            return new DataDirCommands(terminal).restore(cluster, to, content.image(), bump);
         } catch (IllegalArgumentException e) {
             throw fault(String.valueOf(e.getMessage()));
         }

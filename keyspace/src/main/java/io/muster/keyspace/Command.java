@@ -26,6 +26,7 @@ public sealed interface Command
                 Command.ChangeMembers,
                 Command.AsOf,
                 Command.Adopt,
+                Command.BumpIndex,
                 Command.SetVersions,
                 Command.SetHistory {
     /// The cluster version that a member must support to apply this command.
@@ -123,6 +124,14 @@ public sealed interface Command
             supported = ClusterRecord.byId(supported);
         }
 
+        @Override
+        public int clusterVersion() {
+            return 2;
+        }
+    }
+
+    /// Continues above every index that lost members may have used, and clears the event history. Watches end.
+    record BumpIndex() implements Command {
         @Override
         public int clusterVersion() {
             return 2;

@@ -39,6 +39,8 @@ public final class Store {
     /// part of the replicated state, so this limit is the same for all members, whatever their heaps.
     public static final long HISTORY_LENGTH_MAX = 16 << 20;
 
+    private static final String RESTORED = "the keyspace was restored from a snapshot";
+
     /// The state for readers, which is replaced as a whole.
     private record State(
             Tree.Directory root,
@@ -69,6 +71,9 @@ public final class Store {
         Instant time = entry.time().isAfter(state.logTime) ? entry.time() : state.logTime;
         State s = state;
         state = new State(s.root, s.index, time, s.members, s.access, s.nextExpiry);
+        if (cluster.isRestorePending()) {
+            bumpIndex();
+        }
         List<CommandOutcome> outcomes = new ArrayList<>(entry.commands().size());
         for (Command command : entry.commands()) {
             outcomes.add(apply(command, state.logTime));
@@ -166,7 +171,7 @@ public final class Store {
         expiries = ExpiryQueue.of(image.root());
         state = new State(
                 image.root(), image.index(), image.logTime(), image.members(), image.access(), expiries.next());
-        hub.restore(image.history(), image.index(), "the keyspace was restored from a snapshot");
+        hub.restore(image.history(), image.index(), cluster.restoredIndex(), RESTORED);
     }
 
     /// Drops the keys and the history before an image of them is restored, because both together may exceed
@@ -196,10 +201,19 @@ public final class Store {
             case Command.ChangeMembers change -> changeMembers(change);
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
+            case Command.BumpIndex _ -> bumpIndex();
             case Command.SetVersions set -> settle(cluster.withSupported(set.supported()));
             case Command.SetHistory set ->
                 settle(set.replace() || cluster.historyId() == 0 ? cluster.withHistory(set.id()) : cluster);
         };
+    }
+
+    private Outcome bumpIndex() {
+        State s = state;
+        long index = RestoredIndex.after(s.index, s.logTime);
+        state = new State(s.root, index, s.logTime, s.members, s.access, s.nextExpiry);
+        hub.restore(List.of(), index, index, RESTORED);
+        return settle(cluster.restoredAt(index));
     }
 
     private Outcome settle(ClusterRecord changed) {

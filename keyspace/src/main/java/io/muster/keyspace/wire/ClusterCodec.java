@@ -11,11 +11,11 @@ final class ClusterCodec {
 
     static void write(ByteWriter out, ClusterRecord cluster) {
         writeVersions(out.number(cluster.version()), cluster.supported());
-        out.number(cluster.historyId());
+        out.number(cluster.historyId()).signed(cluster.restoredIndex());
     }
 
     static ClusterRecord read(ByteReader in) {
-        return new ClusterRecord(version(in), ClusterRecord.byId(readVersions(in)), in.number());
+        return new ClusterRecord(version(in), ClusterRecord.byId(readVersions(in)), in.number(), in.signed());
     }
 
     static void writeVersions(ByteWriter out, Map<Long, Integer> versions) {

@@ -45,6 +45,7 @@ class EntryCodecTest {
             new Command.AsOf(Instant.parse("1969-12-31T23:59:59.999999999Z"), new Command.Delete(KEY, true, false)),
             new Command.SetVersions(Map.of(-1L, 2, 7L, 3)),
             new Command.SetHistory(-5, true),
+            new Command.BumpIndex(),
             new Command.Adopt(
                     ClusterMembers.of(
                             List.of(new MemberInfo(-2, "m", List.of("http://a:2380"), List.of())), List.of(-5L)),

@@ -22,8 +22,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The first member of a cluster that starts with the state of another one. It has new ids, so the two
-/// clusters never mix.
+/// The first member of a cluster that starts with the state of another one. Its IDs are random for a backup, and
+/// follow from the initial members and the token for a snapshot, as in etcd.
 public final class NewCluster {
     private final MemberInfo self;
     private final MemberIdentity identity;

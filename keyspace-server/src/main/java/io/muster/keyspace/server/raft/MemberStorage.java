@@ -10,7 +10,6 @@ import io.muster.keyspace.server.log.MeteredDisk;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.raft.engine.ForcedGroup;
 import java.io.IOException;
 
 /// Opens the data directory of a starting member.
@@ -21,7 +20,7 @@ final class MemberStorage {
     static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
         if (settings.forceNewCluster()) {
             try (Storage storage = open(settings, machine, machine.disk())) {
-                ForcedGroup.write(storage, settings.clock().instant());
+                RestoredStart.force(storage, settings);
                 storage.saveHistory(
                         History.assigned(History.unreserved(machine.scheduler().random())));
             } catch (IOException e) {
@@ -29,7 +28,17 @@ final class MemberStorage {
                         "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);
             }
         }
-        return open(settings, machine, new MeteredDisk(machine.disk(), meters));
+        Disk disk = new MeteredDisk(machine.disk(), meters);
+        Storage opened = open(settings, machine, disk);
+        if (!RestoredStart.isFirst(opened)) {
+            return opened;
+        }
+        try (opened) {
+            RestoredStart.raiseTerm(opened, settings.clock().instant());
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot write to " + settings.data().dataDir() + ": " + Reason.of(e), e);
+        }
+        return open(settings, machine, disk);
     }
 
     private static Storage open(MemberSettings settings, Machine machine, Disk disk) {

@@ -125,7 +125,14 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     public CompletableFuture<Outcome> get(Read read) {
         return switch (read.consistency()) {
             case LOCAL -> CompletableFuture.completedFuture(read(read));
-            case LINEARIZABLE -> reads.submit(read);
+            // The first entry after a restore bumps the index. A quorum read must not report the index before it.
+            case LINEARIZABLE ->
+                store.cluster().isRestorePending()
+                        ? propose(new Command.Expire())
+                                .thenCompose(outcome -> outcome instanceof Failure failure
+                                        ? CompletableFuture.completedFuture(failure)
+                                        : reads.submit(read))
+                        : reads.submit(read);
         };
     }
 

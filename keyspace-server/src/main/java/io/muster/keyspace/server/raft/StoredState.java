@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster start from it.
 public final class StoredState {
     private static final long FIRST_INDEX = 1;
-    private static final long FIRST_TERM = 1;
+    static final long FIRST_TERM = 1;
 
     // No member runs on this data, so no log waits while much is forced at once.
     private static final int UNFORCED_MAX = 64 << 20;
