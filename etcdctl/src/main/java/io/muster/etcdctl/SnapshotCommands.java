@@ -130,7 +130,8 @@ final class SnapshotCommands {
             throws CommandFailure {
         SnapshotFile.Content content = read(name, SnapshotFile::read);
         try {
-            NewCluster cluster = NewCluster.of(member, founders, token, peerUrls);
+            NewCluster cluster =
+                    NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
             return new DataDirCommands(terminal).restore(cluster, to, content.image(), bump);
         } catch (IllegalArgumentException e) {
             throw fault(String.valueOf(e.getMessage()));

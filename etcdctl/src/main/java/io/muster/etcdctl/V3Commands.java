@@ -47,7 +47,9 @@ final class V3Commands {
     private static final Flag SKIP_HASH =
             Flag.toggle("skip-hash-check", "restore: ignored; the checksum is always verified");
     private static final Flag BUMP = Flag.number(
-            "bump-revision", "restore: increase the index by exactly this; if omitted, beyond all indexes used before");
+                    "bump-revision",
+                    "restore: increase the index by exactly this; if omitted, beyond all indexes used before")
+            .withDefault("");
     private static final Flag MARK_COMPACTED =
             Flag.toggle("mark-compacted", "restore: watches from earlier indexes fail; implied by any increase");
     private static final List<Flag> RESTORE_FLAGS =

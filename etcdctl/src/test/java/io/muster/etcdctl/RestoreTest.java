@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.log.DataSettings;
+import io.muster.keyspace.server.log.Retention;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.URI;
@@ -18,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -136,6 +140,21 @@ class RestoreTest {
         }
         assertTrue(restore("bad", "--bump-revision=0", "--mark-compacted").err().contains("contradicts"));
         assertFalse(Files.exists(root.resolve("bad")));
+    }
+
+    @Test
+    void snapshotKeepsTheEtcdVersionThatSelectsTheTlsRules() throws Exception {
+        startOriginal();
+        stop();
+        EtcdOrigin origin = new EtcdOrigin(304, EtcdOrigin.Exposure.NONE, "");
+        origin.save(root.resolve("original"));
+        start("original");
+        ok("snapshot", "save", path("keys.db"), "--endpoints", url);
+        ok("snapshot", "status", path("keys.db"));
+        assertEquals(0, restore("restored").exitCode());
+        assertEquals(
+                Optional.of(origin),
+                EtcdOrigin.of(new DataSettings(root.resolve("restored"), null, Retention.DEFAULT, 0)));
     }
 
     private void assertContinuesAfter(Seen before) throws Exception {

@@ -8,9 +8,10 @@ import java.security.NoSuchAlgorithmException;
 
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
 /// format, the bytes of [SnapshotCodec], and the SHA-256 of everything before. So a truncated file is
-/// detected.
+/// detected. Format 2 has a text before the store, which describes the etcd that the data comes from.
 public final class SnapshotFile {
     private static final byte[] BEGINNING = "MUSTSNP1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] WITH_ORIGIN = "MUSTSNP2".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST = 32;
     private static final int PIECE = 1 << 16;
 
@@ -20,16 +21,25 @@ public final class SnapshotFile {
     ///
     /// @param hash the first four bytes of the checksum
     /// @param keys the number of keys, including directories and hidden ones
-    public record Content(StoreImage image, int hash, long keys) {}
+    /// @param origin describes the etcd that the data comes from; empty when the file names none
+    public record Content(StoreImage image, int hash, long keys, String origin) {}
 
     /// Writes a file to `to`. The bytes of its store come from `state`.
     public static void write(State state, ByteSink to) {
+        write("", state, to);
+    }
+
+    /// The same with an origin. Unless that is empty, builds of cluster version 1 cannot read the file.
+    public static void write(String origin, State state, ByteSink to) {
         MessageDigest digest = digest();
         ByteSink counted = (bytes, offset, count) -> {
             digest.update(bytes, offset, count);
             to.take(bytes, offset, count);
         };
-        counted.take(BEGINNING, 0, BEGINNING.length);
+        counted.take(origin.isEmpty() ? BEGINNING : WITH_ORIGIN, 0, BEGINNING.length);
+        if (!origin.isEmpty()) {
+            new ByteWriter(128).string(origin).drainTo(counted);
+        }
         state.writeTo(counted);
         to.take(digest.digest(), 0, DIGEST);
     }
@@ -82,8 +92,9 @@ public final class SnapshotFile {
         int hash = check(file);
         long end = file.length() - DIGEST;
         ByteReader in = new ByteReader("snapshot", part(file, BEGINNING.length, end), end - BEGINNING.length);
+        String origin = hasAt(file, 0, WITH_ORIGIN) ? in.string() : "";
         StoreImage image = SnapshotCodec.read(withValues ? in : in.withoutValues());
-        return new Content(image, hash, image.root().size());
+        return new Content(image, hash, image.root().size(), origin);
     }
 
     /// Verifies the checksum of a file.
@@ -92,7 +103,7 @@ public final class SnapshotFile {
     /// @throws MalformedBytesException naming the fault of the file
     public static int check(Bytes file) {
         long end = file.length() - DIGEST;
-        if (end < BEGINNING.length || !hasAt(file, 0, BEGINNING)) {
+        if (end < BEGINNING.length || !(hasAt(file, 0, BEGINNING) || hasAt(file, 0, WITH_ORIGIN))) {
             throw new MalformedBytesException("is not a snapshot of a Muster keyspace");
         }
         MessageDigest digest = digest();

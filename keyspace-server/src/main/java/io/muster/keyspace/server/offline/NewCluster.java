@@ -64,6 +64,18 @@ public final class NewCluster {
         return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self), backup.origin());
     }
 
+    /// The same member with the origin that a snapshot file names, if it names one.
+    ///
+    /// @throws IllegalArgumentException when the text is not understood
+    public NewCluster withOrigin(String text) {
+        Optional<EtcdOrigin> named = EtcdOrigin.parse(text);
+        if (named.isEmpty() && !text.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the snapshot describes its origin in an unknown format; restore it with the release that saved it");
+        }
+        return new NewCluster(self, identity, named);
+    }
+
     public MemberInfo self() {
         return self;
     }

@@ -63,6 +63,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
         api = ClientApi.start(
                 List.of(HttpServerSetup.Listener.on(socket, null)),
                 this,
+                "",
                 settings,
                 clock,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
