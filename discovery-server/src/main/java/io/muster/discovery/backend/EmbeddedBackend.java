@@ -17,6 +17,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.CheckSettings;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberSettings;
 import io.muster.keyspace.server.raft.RaftSettings;
@@ -132,7 +133,13 @@ final class EmbeddedBackend implements Backend {
                                     founders.stream().map(MemberInfo::id).toList()),
                             new DataSettings(dataDir, null, Retention.DEFAULT, 0),
                             new RaftSettings(
-                                    HEARTBEAT, ELECTION, SNAPSHOT_COUNT, WATCH_HISTORY, false, maxClusterVersion),
+                                    HEARTBEAT,
+                                    ELECTION,
+                                    SNAPSHOT_COUNT,
+                                    WATCH_HISTORY,
+                                    false,
+                                    maxClusterVersion,
+                                    CheckSettings.DEFAULT),
                             port,
                             false,
                             InstantSource.system()),

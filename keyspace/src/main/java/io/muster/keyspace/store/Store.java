@@ -133,6 +133,11 @@ public final class Store {
         return state.index;
     }
 
+    /// The current tree.
+    public Tree.Directory root() {
+        return state.root;
+    }
+
     /// The time by the log's clock, as of the last entry; the epoch before the first one.
     public Instant logTime() {
         return state.logTime;

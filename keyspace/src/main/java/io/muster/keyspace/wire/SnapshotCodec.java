@@ -33,21 +33,10 @@ public final class SnapshotCodec {
     private SnapshotCodec() {}
 
     /// Writes a store. May be called on any thread.
-    ///
-    /// @return a checksum of everything but the history, whose length may differ between members; equal for
-    ///     members that applied the same log and write the same [#VERSION]
-    public static int encode(StoreImage image, ByteSink to) {
-        var summed = new SummedSink(to);
-        var out = new ByteWriter(PIECE, summed);
-        writeUntilHistory(out, image);
-        out.drainTo(summed);
-        summed.setCounting(false);
-        writeHistory(out, image);
-        out.drainTo(summed);
-        summed.setCounting(true);
-        writeAfterHistory(out, image);
-        out.drainTo(summed);
-        return summed.sum();
+    public static void encode(StoreImage image, ByteSink to) {
+        var out = new ByteWriter(PIECE, to);
+        write(out, image);
+        out.drainTo(to);
     }
 
     /// Reads the bytes of [#encode(StoreImage, ByteSink)], or a format of earlier builds.
@@ -65,7 +54,7 @@ public final class SnapshotCodec {
         return read(new ByteReader("snapshot", bytes));
     }
 
-    private static void writeUntilHistory(ByteWriter out, StoreImage image) {
+    private static void write(ByteWriter out, StoreImage image) {
         if (image.cluster().equals(ClusterRecord.INITIAL)) {
             out.octet(VERSION);
         } else {
@@ -74,13 +63,7 @@ public final class SnapshotCodec {
         out.number(image.index()).instant(image.logTime());
         TreeCodec.write(out, image.root());
         out.list(List.copyOf(image.members().present().values()), MemberCodec::write);
-    }
-
-    private static void writeHistory(ByteWriter out, StoreImage image) {
         out.list(image.history(), EventCodec::writeSlot);
-    }
-
-    private static void writeAfterHistory(ByteWriter out, StoreImage image) {
         AccessCodec.write(out, image.access());
         out.list(List.copyOf(image.members().removed()), ByteWriter::number);
     }

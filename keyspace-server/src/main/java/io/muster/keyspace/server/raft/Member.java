@@ -129,6 +129,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public Divergence divergence() {
+        return parts.checks.divergence();
+    }
+
+    @Override
     public Duration engineStall() {
         return parts.engine.watchdog().stall();
     }

@@ -39,7 +39,7 @@ final class MemberParts {
     final MicroRaftEngine engine;
     private final DiskSpaceWatch space;
     private final MemoryWatch memory;
-    private final CorruptionCheck corruption;
+    final DataChecks checks;
     private final MemberPublisher publisher;
     private final ClockSetter clockSetter;
     private final ExpiryTimer expiry;
@@ -78,8 +78,6 @@ final class MemberParts {
                 links,
                 scheduler,
                 this::afterLookAtSpace);
-        this.corruption = new CorruptionCheck(
-                self, () -> engine.group().members(), links, reason -> engine.halt(storage.condemn(reason)));
         this.memory = new MemoryWatch(
                 self,
                 machine.heap(),
@@ -88,16 +86,19 @@ final class MemberParts {
                 links,
                 scheduler,
                 engine::relieveMemory);
-        keyspace.servedBy(engine, space, memory, corruption);
+        keyspace.servedBy(engine, space, memory);
         this.history = new OwnHistory(storage, store, engine);
         this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
         keyspace.belongsTo(history);
+        this.checks = new DataChecks(
+                this.settings.checks(), store, keyspace, engine, storage, links, histories::strangers, scheduler);
         if (settings.written() != null) {
             keyspace.knows(settings.written().takeFor(storage));
         }
         new RaftMeters(self, engine, keyspace).bindTo(meters);
         new DiskMeters(this::disk).bindTo(meters);
         memory.bindTo(meters);
+        checks.bindTo(meters);
         this.publisher = new MemberPublisher(membership.clusterId(), membership.self(), store, keyspace, engine);
         this.expiry = new ExpiryTimer(store, keyspace, clock, this::leads);
         this.known = new KnownMembers(
@@ -126,7 +127,7 @@ final class MemberParts {
                         histories,
                         engine,
                         store,
-                        new MemberFrames(engine, keyspace, corruption, space, memory)::receive),
+                        new MemberFrames(engine, keyspace, checks, space, memory)::receive),
                 meters);
         CompletableFuture<Void> started = engine.start();
         while (!scheduler.await(started, election)) {
@@ -136,6 +137,7 @@ final class MemberParts {
         engine.repeat(this::tick, TICK);
         space.start();
         memory.start();
+        checks.start(election.multipliedBy(3));
     }
 
     /// See [MemberView#change(MemberChange)].
@@ -166,6 +168,7 @@ final class MemberParts {
         }
         space.close();
         memory.close();
+        checks.close();
         engine.close();
         keyspace.close();
         removals.close();
@@ -212,5 +215,6 @@ final class MemberParts {
         reconfiguration.tick();
         removals.tick();
         tracker.tick();
+        checks.tick();
     }
 }

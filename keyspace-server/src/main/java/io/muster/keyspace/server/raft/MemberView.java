@@ -78,6 +78,9 @@ public interface MemberView {
     /// How the disk serves this member, and why writes are refused, if they are.
     DiskReport disk();
 
+    /// The members whose data differs from this member's.
+    Divergence divergence();
+
     /// How long the Raft engine's thread has made no progress. Waiting for the disk, for a snapshot or for a quorum
     /// does not count.
     Duration engineStall();

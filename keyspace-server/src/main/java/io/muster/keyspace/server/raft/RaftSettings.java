@@ -12,13 +12,15 @@ import java.time.Duration;
 /// @param watchHistory the number of past events that a watch can start from; members of a group may differ
 /// @param strictReconfigCheck whether to reject membership changes that could cost the quorum
 /// @param maxClusterVersion the highest cluster version that this member supports
+/// @param checks the timing of the checks for divergence
 public record RaftSettings(
         Duration heartbeat,
         Duration election,
         int snapshotCount,
         int watchHistory,
         boolean strictReconfigCheck,
-        int maxClusterVersion) {
+        int maxClusterVersion,
+        CheckSettings checks) {
     /// The minimum number of heartbeats in an election timeout.
     public static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
@@ -29,7 +31,14 @@ public record RaftSettings(
     /// Settings that do not hold the cluster version back.
     public RaftSettings(
             Duration heartbeat, Duration election, int snapshotCount, int watchHistory, boolean strictReconfigCheck) {
-        this(heartbeat, election, snapshotCount, watchHistory, strictReconfigCheck, ClusterRecord.LATEST_VERSION);
+        this(
+                heartbeat,
+                election,
+                snapshotCount,
+                watchHistory,
+                strictReconfigCheck,
+                ClusterRecord.LATEST_VERSION,
+                CheckSettings.DEFAULT);
     }
 
     public RaftSettings {

@@ -24,12 +24,12 @@ import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.EntryCodec;
+import io.muster.keyspace.wire.StoreDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -57,7 +57,8 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     // Odd while a large snapshot is replacing the keyspace.
     private final AtomicInteger departures = new AtomicInteger();
-    private @Nullable CorruptionCheck corruption;
+    private final StoreDigest digest;
+    private final DigestLog digests = new DigestLog();
     private @Nullable OwnHistory history;
     private @Nullable StoreImage known;
 
@@ -73,6 +74,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
             Scheduler scheduler) {
         this.self = self;
         this.store = store;
+        this.digest = new StoreDigest(store);
         this.clock = clock;
         this.outbox = outbox;
         this.writes = new WriteQueue(new BatchCourier(), patienceNanos, electionNanos, scheduler);
@@ -80,13 +82,11 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         this.reads = new ReadQueue(new QuestionCourier(), this::read, patienceNanos, electionNanos, scheduler);
     }
 
-    /// Connects this replica to its engine, to the watches over disk space and memory, and to the
-    /// comparison with the other members. Call this first.
-    void servedBy(RaftEngine raft, DiskSpaceWatch spaceWatch, MemoryWatch memoryWatch, CorruptionCheck check) {
+    /// Connects this replica to its engine and to the watches over disk space and memory. Call this first.
+    void servedBy(RaftEngine raft, DiskSpaceWatch spaceWatch, MemoryWatch memoryWatch) {
         engine = raft;
         space = spaceWatch;
         memory = memoryWatch;
-        corruption = check;
     }
 
     /// Shows each batch to the history before it is applied.
@@ -163,6 +163,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         }
         List<Command> commands = batch.takeCommands();
         List<CommandOutcome> outcomes = store.apply(new Entry(batch.time(), commands));
+        recordDigest(raftIndex);
         MemoryWatch watch = memory;
         if (watch != null) {
             watch.applied(batch.encoded().length);
@@ -193,8 +194,18 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     @Override
     public SnapshotContent snapshot(long raftIndex) {
         StoreImage image = store.image();
-        CorruptionCheck check = Objects.requireNonNull(corruption);
-        return out -> check.taken(raftIndex, StoreBytes.write(image, out));
+        return out -> StoreBytes.write(image, out);
+    }
+
+    /// Records the store's digest as that after the last applied entry. For the engine's thread.
+    void recordDigest(long raftIndex) {
+        if (!isEmptied()) {
+            digests.record(raftIndex, digest.compute());
+        }
+    }
+
+    DigestLog digests() {
+        return digests;
     }
 
     /// The state at the next tick. May be called from any thread; the future completes on the engine's
@@ -229,6 +240,8 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
                 departures.incrementAndGet();
             }
             clock.set(store.logTime());
+            digests.clear();
+            recordDigest(raftIndex);
         };
     }
 

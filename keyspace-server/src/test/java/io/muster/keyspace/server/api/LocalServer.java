@@ -18,6 +18,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.peer.MemberFigures;
 import io.muster.keyspace.server.raft.DiskReport;
+import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.engine.AppendStats;
 import io.muster.keyspace.server.raft.engine.MemberRole;
@@ -49,6 +50,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private final CountedKeyspace keyspace;
     private final String url;
     private final ClientApi api;
+    private volatile Divergence divergence = Divergence.NONE;
     private volatile long leaderId = ID;
     private volatile Duration engineStall = Duration.ZERO;
     private volatile DiskReport disk = new DiskReport(Duration.ZERO, 1L << 40, null);
@@ -134,6 +136,15 @@ public final class LocalServer implements AutoCloseable, MemberView {
     /// From now on the disk is like that.
     void serveFrom(DiskReport report) {
         disk = report;
+    }
+
+    void diverge(Divergence found) {
+        divergence = found;
+    }
+
+    @Override
+    public Divergence divergence() {
+        return divergence;
     }
 
     void stallEngine(Duration time) {

@@ -68,6 +68,7 @@ public final class TestCluster implements AutoCloseable {
     private final Duration electionTimeout;
     private final List<MemberInfo> founders = new ArrayList<>();
     private long forced;
+    private CheckSettings checks = CheckSettings.DEFAULT;
     private final List<MemberInfo> joiners = new ArrayList<>();
     private final Map<Long, List<MemberInfo>> metByJoiners = new HashMap<>();
     private final Map<Long, InetSocketAddress> addresses = new HashMap<>();
@@ -130,6 +131,11 @@ public final class TestCluster implements AutoCloseable {
     /// Sets `--max-cluster-version` for a member's next start.
     void limitVersion(long id, int version) {
         maxVersions.put(id, version);
+    }
+
+    /// Sets the checks of members that start later.
+    void check(CheckSettings settings) {
+        checks = settings;
     }
 
     private static TestCluster started(TestCluster cluster) {
@@ -228,7 +234,8 @@ public final class TestCluster implements AutoCloseable {
                         snapshotCount,
                         Store.DEFAULT_HISTORY_SIZE,
                         false,
-                        maxVersions.getOrDefault(id, ClusterRecord.LATEST_VERSION)),
+                        maxVersions.getOrDefault(id, ClusterRecord.LATEST_VERSION),
+                        checks),
                 PeerPort.of(List.of(new PeerPort.Listen(address, null)), null),
                 forced == id,
                 () -> InstantSource.system().instant().plus(clockErrors.getOrDefault(id, Duration.ZERO)));

@@ -32,8 +32,8 @@ public final class FrameKind {
     /// Follows [#SHORT_OF_SPACE].
     public static final byte OF_MEMORY = 1;
 
-    /// The checksum of the sender's keyspace. Contains the Raft index, the snapshot format (1 byte) and the
-    /// checksum (4 bytes). Only sent to members that understand it.
+    /// The digest of one of the sender's stores. Contains the Raft index, the digest's format (1 byte) and the
+    /// digest (8 bytes). Receivers ignore unknown formats.
     public static final byte CHECKSUM = 9;
 
     private FrameKind() {}

@@ -58,7 +58,7 @@ final class ScriptedMember implements AutoCloseable {
                 keyspace.replica(),
                 Scheduler.SYSTEM,
                 halts::add);
-        keyspace.servedBy(engine, storage, halts::add);
+        keyspace.servedBy(engine, storage);
         engine.start().join();
     }
 
