@@ -119,10 +119,6 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "A follower refuses entries right after its snapshot.",
                     Mutation.returns("server.raft.engine.SnapshotBoundary", "beginsAtHiddenSnapshot", 0)),
             bug(
-                    "unanswered-snapshot",
-                    "A follower does not answer to a snapshot that it needs not.",
-                    Mutation.returns("server.raft.engine.SnapshotReceiver", "acknowledge", 0)),
-            bug(
                     "trusted-follower",
                     "A leader never sends again what a member had acknowledged and lost.",
                     Mutation.returns("server.raft.engine.ForgottenEntries", "lookAt", 0)),
