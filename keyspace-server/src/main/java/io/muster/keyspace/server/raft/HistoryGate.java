@@ -5,6 +5,7 @@ import io.muster.keyspace.server.peer.FrameReceiver;
 import io.muster.keyspace.server.peer.Greeting;
 import io.muster.keyspace.server.raft.engine.FrameKind;
 import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
+import io.muster.keyspace.server.raft.engine.Trust;
 import io.muster.keyspace.store.Store;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
@@ -57,11 +58,19 @@ final class HistoryGate implements FrameReceiver {
             fromEarlierBuild(from, frame);
         } else if (kind == FrameKind.MESSAGE && !(self.holds() && other.holds())) {
             // This member's history may change while the message waits, so the engine's thread decides.
-            engine.receive(from, frame.position(frame.position() + 1), () -> own.claim()
-                    .trustIn(other));
+            boolean snapshot = FrameKind.isSnapshot(frame);
+            engine.receive(from, frame.position(frame.position() + 1), () -> trustIn(other, snapshot));
         } else if (self.sharesHistoryWith(other) || (isForwarded(kind) && self.beginsWith(other))) {
             frames.onFrame(from, frame);
         }
+    }
+
+    private Trust trustIn(HistoryClaim other, boolean snapshot) {
+        Trust trust = own.claim().trustIn(other);
+        if (snapshot && trust == Trust.ALL) {
+            own.snapshotArrives();
+        }
+        return trust;
     }
 
     // These say nothing about a log. They are in flight when the first batch commits, and are not sent again.
@@ -74,6 +83,9 @@ final class HistoryGate implements FrameReceiver {
             if (!unclaimed) {
                 unclaimed = true;
                 engine.execute(() -> watch.unclaimed(from));
+            }
+            if (own.claim().unused() && FrameKind.isSnapshot(frame)) {
+                engine.execute(own::snapshotArrives);
             }
             frames.onFrame(from, frame);
         }

@@ -41,6 +41,7 @@ final class OwnHistory {
     private boolean unsaved;
     private boolean holds;
     private boolean ready;
+    private boolean receivesSnapshot;
     private List<Long> started = List.of();
     private volatile HistoryClaim claim;
     private volatile Greeting greeting;
@@ -167,6 +168,12 @@ final class OwnHistory {
         change(history.joining(other.history()));
     }
 
+    /// Call before a part of a snapshot is handled. It may be installed much later, so the history must not change.
+    void snapshotArrives() {
+        receivesSnapshot = true;
+        announce();
+    }
+
     /// Call when every member knows the ID and no earlier build can join any more.
     void settle() {
         history = history.asSettled();
@@ -209,7 +216,7 @@ final class OwnHistory {
     }
 
     private HistoryClaim currentClaim() {
-        boolean unused = engine.lastIndex() == history.start();
+        boolean unused = !receivesSnapshot && engine.lastIndex() == history.start();
         return new HistoryClaim(self, history, ready, unused, holds, ready ? started.contains(self) : !unused, started);
     }
 

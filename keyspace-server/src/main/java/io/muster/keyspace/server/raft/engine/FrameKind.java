@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.raft.engine;
 
+import java.nio.ByteBuffer;
+
 /// The kinds of frames between members, in the first byte of a frame. Within one format, a number never
 /// changes its meaning.
 public final class FrameKind {
@@ -37,4 +39,10 @@ public final class FrameKind {
     public static final byte CHECKSUM = 9;
 
     private FrameKind() {}
+
+    /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.
+    public static boolean isSnapshot(ByteBuffer frame) {
+        int start = frame.position();
+        return frame.remaining() > 1 && frame.get(start) == MESSAGE && frame.get(start + 1) == MessageKind.SNAPSHOT;
+    }
 }
