@@ -11,6 +11,7 @@ import java.util.List;
 /// @param ready whether the member has loaded its state
 /// @param unused whether its log has nothing after its start
 /// @param holds whether its log has the entry that gave the history its ID; until then it only expects that history
+/// @param applied whether it has applied a batch without knowing the ID
 /// @param published whether its own state lists it as started
 /// @param started the members that its state lists as started
 record HistoryClaim(
@@ -19,9 +20,10 @@ record HistoryClaim(
         boolean ready,
         boolean unused,
         boolean holds,
+        boolean applied,
         boolean published,
         List<Long> started) {
-    private static final int FIXED_SIZE = 4 * Long.BYTES + 5 + Integer.BYTES;
+    private static final int FIXED_SIZE = 4 * Long.BYTES + 6 + Integer.BYTES;
 
     /// Whether the two logs may be compared by terms and indexes. Symmetric.
     boolean sharesHistoryWith(HistoryClaim other) {
@@ -53,7 +55,7 @@ record HistoryClaim(
                 && other.ready
                 && !history.hasId()
                 && !history.isInherited()
-                && (isBlank() || (!other.published && history.start() == other.history.start()));
+                && (isBlank() || (!other.published && !other.applied && history.start() == other.history.start()));
     }
 
     /// Whether the other member has data of a history that neither of the two will join.
@@ -75,13 +77,15 @@ record HistoryClaim(
         return unused && history.start() == 0;
     }
 
-    // A member without an ID may have run an earlier build in this history. Then it has published itself here.
+    // A member without an ID may have run an earlier build in this history. Then it has published itself here, or is
+    // still catching up. In that case, it can find the first batch in its own log, if that batch named the history.
     private boolean vouchesFor(HistoryClaim other) {
+        boolean catchesUp = !other.published && (history.index() == 0 || !other.applied);
         return holds
                 && ready
                 && !history.settled()
                 && other.history.isInherited()
-                && (!other.published || started.contains(other.member));
+                && (catchesUp || started.contains(other.member));
     }
 
     ByteBuffer encode() {
@@ -90,7 +94,7 @@ record HistoryClaim(
                 .putLong(history.start())
                 .putLong(history.id())
                 .putLong(history.index());
-        for (boolean flag : new boolean[] {history.settled(), ready, unused, holds, published}) {
+        for (boolean flag : new boolean[] {history.settled(), ready, unused, holds, applied, published}) {
             bytes.put((byte) (flag ? 1 : 0));
         }
         bytes.putInt(started.size());
@@ -113,6 +117,7 @@ record HistoryClaim(
         return new HistoryClaim(
                 member,
                 new History(bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.getLong(), bytes.get() != 0),
+                bytes.get() != 0,
                 bytes.get() != 0,
                 bytes.get() != 0,
                 bytes.get() != 0,

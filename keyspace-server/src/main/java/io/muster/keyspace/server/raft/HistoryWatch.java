@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// For the engine's thread.
 final class HistoryWatch {
-    static final String REMEDY = "Its data directory is unchanged. To keep the other members' data, remove this"
+    static final String REMEDY = "Its data is kept. To keep the other members' data, remove this"
             + " member (etcdctl member remove) and add it again with an empty data directory. To keep this member's"
             + " data, stop the others, start it once with --force-new-cluster, and add them again, emptied. To restore a"
             + " snapshot, stop all members first and restore each from the same file";

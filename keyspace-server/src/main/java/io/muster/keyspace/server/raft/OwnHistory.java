@@ -41,6 +41,7 @@ final class OwnHistory {
     private boolean unsaved;
     private boolean holds;
     private boolean ready;
+    private boolean applied;
     private boolean receivesSnapshot;
     private List<Long> started = List.of();
     private volatile HistoryClaim claim;
@@ -104,10 +105,15 @@ final class OwnHistory {
     ///
     /// @throws UnusableDataDir when the batch is not of the expected history
     void applying(Operation.Batch batch, long index) {
-        if (holds || history.isInherited()) {
+        if (holds) {
             return;
         }
-        if (!history.hasId()) {
+        if (history.isInherited()) {
+            if (!applied) {
+                applied = true;
+                announce();
+            }
+        } else if (!history.hasId()) {
             change(
                     store.members().present().isEmpty()
                             ? history.begunBy(batch.number(), index)
@@ -150,17 +156,17 @@ final class OwnHistory {
 
     /// Whether the log has the first batch of a history that this member does not know yet.
     boolean hasBegun(History other) {
-        return !history.hasId() && history.origin() == other.origin() && other.index() > 0 && hasFirstBatch(other);
+        return !history.hasId() && other.index() > 0 && hasFirstBatch(other);
     }
 
     /// Takes over the history of another member.
     ///
     /// @param witnessed whether the two were already linked when that history got its ID
     void join(HistoryClaim other, boolean witnessed) {
-        boolean hasRun = other.history().hasId() || other.published();
+        boolean hasRun = other.history().hasId() || other.published() || other.applied();
         // EmptyLog watches over a blank member by itself, but cannot tell that a restored one is unused.
         boolean tookPart = witnessed && (claim.isBlank() || !claim.unused());
-        boolean continues = history.isInherited() && !claim.unused();
+        boolean continues = history.isInherited() && !claim.unused() && logHolds(other.history());
         if (hasRun && !tookPart && !continues && !hasBegun(other.history())) {
             // This member may have had another disk in that history, with votes and acknowledged entries.
             engine.distrustLog();
@@ -217,7 +223,15 @@ final class OwnHistory {
 
     private HistoryClaim currentClaim() {
         boolean unused = !receivesSnapshot && engine.lastIndex() == history.start();
-        return new HistoryClaim(self, history, ready, unused, holds, ready ? started.contains(self) : !unused, started);
+        return new HistoryClaim(
+                self,
+                history,
+                ready,
+                unused,
+                holds,
+                ready ? applied : !unused,
+                ready ? started.contains(self) : !unused,
+                started);
     }
 
     // Snapshots come only from members that hold the history.

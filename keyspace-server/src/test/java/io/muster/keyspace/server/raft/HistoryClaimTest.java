@@ -64,6 +64,7 @@ class HistoryClaimTest {
         assertTrue(late.mayJoin(upgraded));
         assertEquals(Trust.ALL, upgraded.trustIn(late));
         assertApart(late, running(2, SECOND, 2, 3));
+        assertApart(running(1, History.INHERITED), running(2, SECOND, 2, 3));
         assertApart(late, running(2, History.assigned(44).asSettled(), 1, 2));
     }
 
@@ -86,11 +87,12 @@ class HistoryClaimTest {
     }
 
     private static HistoryClaim unused(long member, History history) {
-        return new HistoryClaim(member, history, true, true, false, false, List.of());
+        return new HistoryClaim(member, history, true, true, false, false, false, List.of());
     }
 
     private static HistoryClaim running(long member, History history, long... started) {
         List<Long> ids = Arrays.stream(started).boxed().toList();
-        return new HistoryClaim(member, history, true, false, history.hasId(), ids.contains(member), ids);
+        return new HistoryClaim(
+                member, history, true, false, history.hasId(), history.isInherited(), ids.contains(member), ids);
     }
 }
