@@ -26,15 +26,30 @@ final class FaultSchedule {
         rounds++;
         List<Fault> faults = everyKind();
         Collections.shuffle(faults, random);
-        // By then the log's beginning is gone, so new members need a snapshot.
-        faults.sort(Comparator.comparing(fault -> fault instanceof MembershipFault.NewcomerKilled));
+        faults.sort(Comparator.comparingInt(FaultSchedule::stage));
+        if (rounds > 1) {
+            faults.addFirst(new HistoryFault.Bootstrap(pick()));
+        }
         faults.removeIf(wanted.negate());
         return faults;
+    }
+
+    // Transfers come late, when the log's beginning is gone. Restores and forced starts follow the raise of the
+    // cluster version, on which their guarantees for indexes depend.
+    private static int stage(Fault fault) {
+        return switch (fault) {
+            case MembershipFault.NewcomerKilled _, MembershipFault.SlowTransfer _ -> 1;
+            case OperatorFault.RestoreOne _, HistoryFault _ -> 2;
+            default -> 0;
+        };
     }
 
     /// The length of a fault. In the first round, many operations can meet it. Later ones sometimes last as long
     /// as an election, when a cluster is most easily confused.
     Duration length(Fault fault) {
+        if (!fault.lasts()) {
+            return Duration.ZERO;
+        }
         if (fault instanceof NetworkFault.LongCut) {
             return Duration.ofMillis(random.nextLong(11_000, 20_000));
         }
@@ -69,6 +84,14 @@ final class FaultSchedule {
                 new MembershipFault.MemberReplace(pick()),
                 new MembershipFault.NewcomerKilled(pick(), 2 + random.nextInt(3)),
                 new MembershipFault.ReplaceInTrouble(pick()),
+                new MembershipFault.SlowTransfer(pick()),
+                new OperatorFault.RestoreOne(pick()),
+                new OperatorFault.ForgottenForce(pick()),
+                new OperatorFault.MixedVersions(),
+                new HistoryFault.RestoreAll(pick(), random.nextBoolean()),
+                new HistoryFault.RestoreDifferent(pick(), random.nextBoolean()),
+                new HistoryFault.ForcedStart(pick()),
+                new HistoryFault.EmptiedMajority(pick()),
                 several(),
                 everything()));
     }
