@@ -96,7 +96,7 @@ final class ClusterStart {
                     case ClusterSource.Discovery _, ClusterSource.Token _ ->
                         throw new StartFailure("discovery URL should not be set when joining existing initial cluster");
                 };
-        RunningCluster running = ask(named, config.name(), tls)
+        RunningCluster running = ask(named, config.name(), tls, true)
                 .orElseThrow(() -> new StartFailure("cannot fetch cluster info from peer urls: could not retrieve"
                         + " cluster information from the given urls; name running members with --initial-cluster"));
         List<MemberInfo> members;
@@ -133,7 +133,7 @@ final class ClusterStart {
     private static void refuseIfBootstrapped(ServerConfig config, InitialCluster founders, ClientTls tls)
             throws StartFailure, InterruptedException {
         long self = founders.named(config.name()).orElseThrow().id();
-        boolean bootstrapped = ask(founders, config.name(), tls)
+        boolean bootstrapped = ask(founders, config.name(), tls, false)
                 .flatMap(running -> running.member(self))
                 .filter(known -> !known.clientUrls().isEmpty())
                 .isPresent();
@@ -143,7 +143,7 @@ final class ClusterStart {
         }
     }
 
-    private static Optional<RunningCluster> ask(InitialCluster cluster, String self, ClientTls tls)
+    private static Optional<RunningCluster> ask(InitialCluster cluster, String self, ClientTls tls, boolean joining)
             throws InterruptedException {
         List<String> urls = cluster.members().stream()
                 .filter(member -> !member.name().equals(self))
@@ -151,7 +151,8 @@ final class ClusterStart {
                 .sorted()
                 .toList();
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
-            return RunningCluster.ask(http, urls, LOG::info);
+            // A founder must not wait long for members that have yet to boot.
+            return joining ? RunningCluster.askTwice(http, urls, LOG::info) : RunningCluster.ask(http, urls, LOG::info);
         }
     }
 

@@ -62,7 +62,7 @@ final class NewHistoryCheck {
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
             for (MemberInfo member : identity.members()) {
                 if (member.id() != identity.memberId()
-                        && RunningCluster.ask(http, member.peerUrls(), LOG::info)
+                        && RunningCluster.askTwice(http, member.peerUrls(), LOG::info)
                                 .filter(cluster -> cluster.clusterId() == identity.clusterId())
                                 .filter(counted)
                                 .isPresent()) {

@@ -57,6 +57,14 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
         return Optional.empty();
     }
 
+    /// Like [#ask], for decisions that a missed member would make wrong. On a busy machine, the first request of a
+    /// new process can time out although the member runs.
+    public static Optional<RunningCluster> askTwice(WebClient http, List<String> peerUrls, Consumer<String> log)
+            throws InterruptedException {
+        Optional<RunningCluster> first = ask(http, peerUrls, _ -> {});
+        return first.isPresent() ? first : ask(http, peerUrls, log);
+    }
+
     /// The members in `wanted` with their ids in this cluster, matched by their peer URLs.
     ///
     /// @throws IllegalArgumentException in etcd's words when the members differ
