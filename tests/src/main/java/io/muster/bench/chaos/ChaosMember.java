@@ -224,7 +224,8 @@ final class ChaosMember implements AutoCloseable {
         try {
             Eventually.await("snapshots of " + name(), limit, () -> {
                 try (Stream<Path> files = Files.list(folder)) {
-                    return files.filter(file -> file.toString().endsWith(suffix) && file.toFile().length() >= leastBytes)
+                    return files.filter(file -> file.toString().endsWith(suffix)
+                                            && file.toFile().length() >= leastBytes)
                                     .count()
                             >= count;
                 }

@@ -69,7 +69,12 @@ class InheritanceTest {
 
     private String violationsOf(Map<String, Integer> state, long firstIndex) {
         Evidence previous = Evidence.begin(0, violations, new OperationCounts(), new WrongClocks());
-        List.of(write("/a", null, 1), write(QUEUED, null, 2), write("/a", "v1", 3), write("/b", null, 4), write("/a", "v3", 5))
+        List.of(
+                        write("/a", null, 1),
+                        write(QUEUED, null, 2),
+                        write("/a", "v1", 3),
+                        write("/b", null, 4),
+                        write("/a", "v3", 5))
                 .forEach(previous.history()::add);
         Map<String, JsonNode> nodes = new HashMap<>();
         state.forEach((key, index) -> nodes.put(
