@@ -14,6 +14,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
+import io.muster.keyspace.server.raft.FaultyDisk;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.raft.engine.ScriptedLeader.State;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -114,6 +116,26 @@ class InstalledSnapshotTest {
             assertEquals(1, files());
             follower.receive(FIRST_LEADER.append(0, 0, 2, entry(1, 1), entry(2, 1)));
             TestCluster.eventually("its end", () -> files() == 0);
+        }
+    }
+
+    @Test
+    void whileASnapshotIsSavedTheEngineRespondsButTakesNoEntries() throws Exception {
+        FaultyDisk.Faults faults = new FaultyDisk.Faults();
+        faults.snapshotsHung = new CountDownLatch(1);
+        try (ScriptedMember follower = ScriptedMember.start(root, ScriptedMember.quiet(100), new FaultyDisk(faults))) {
+            try {
+                follower.receive(FIRST_LEADER.part(State.of(INDEX, "present", 1), 0));
+                follower.receive(NEXT_LEADER.append(0, 0, 1, entry(1, 1)));
+                AppendEntriesSuccessResponse response = follower.awaitSent(
+                        AppendEntriesSuccessResponse.class, sent -> sent.getTerm() == NEXT_LEADER.term());
+                assertEquals(0, response.getLastLogIndex());
+            } finally {
+                faults.snapshotsHung.countDown();
+            }
+            TestCluster.eventually(
+                    "the snapshot", () -> follower.engine().status().index() == INDEX);
+            assertHas("present", follower);
         }
     }
 
