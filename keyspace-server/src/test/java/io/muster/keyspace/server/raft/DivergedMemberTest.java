@@ -69,6 +69,8 @@ class DivergedMemberTest {
     @Test
     void twoMembersReportDivergenceUnderWritesAndKeepServing() {
         try (TestCluster cluster = TestCluster.start(root, 2)) {
+            // The first batch names the history, so it must not be the stray one.
+            eventually("the first write", () -> cluster.set(2, "/a", "0") instanceof Event);
             cluster.stop(2);
             cluster.check(new CheckSettings(Duration.ofMillis(100), true));
             cluster.startMember(2);
