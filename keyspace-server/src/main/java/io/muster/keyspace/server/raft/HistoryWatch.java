@@ -28,10 +28,11 @@ final class HistoryWatch {
             + " snapshot, stop all members first and restore each from the same file";
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
-    // A member that returns with other data may be connected a moment before its new claim arrives.
+    // A member that returns with other data may be connected a moment before its new claim arrives. The delay
+    // also lets this member's claim reach the others, which report it once it has stopped.
     private static final long CONFIRMATION_NANOS = 1_000_000_000L;
 
-    private record Peer(HistoryClaim claim, boolean witnessed, long receivedNanos) {}
+    private record Peer(HistoryClaim claim, boolean witnessed) {}
 
     private final OwnHistory own;
     private final MicroRaftEngine engine;
@@ -64,7 +65,7 @@ final class HistoryWatch {
     ///
     /// @param witnessed whether the same connection began before the member knew the ID of its history
     void claimed(HistoryClaim claim, boolean witnessed) {
-        peers.put(claim.member(), new Peer(claim, witnessed, scheduler.nanoTime()));
+        peers.put(claim.member(), new Peer(claim, witnessed));
         if (own.claim().ready()) {
             compare();
         }
@@ -139,7 +140,7 @@ final class HistoryWatch {
             outnumberedSince = scheduler.nanoTime();
         }
         boolean confirmed = scheduler.nanoTime() - outnumberedSince >= CONFIRMATION_NANOS;
-        if (outnumbered && (confirmed || others.stream().allMatch(this::isRecent))) {
+        if (outnumbered && confirmed) {
             String theirs = others.stream()
                     .map(other -> "member " + Long.toHexString(other.member()) + " has "
                             + other.history().describe())
@@ -178,11 +179,6 @@ final class HistoryWatch {
                 own.settle();
             }
         }
-    }
-
-    private boolean isRecent(HistoryClaim other) {
-        Peer peer = peers.get(other.member());
-        return peer != null && scheduler.nanoTime() - peer.receivedNanos() < CONFIRMATION_NANOS;
     }
 
     private List<HistoryClaim> claims() {

@@ -207,6 +207,9 @@ class HistoriesTest {
         String line = cluster.halts().getFirst();
         assertTrue(line.contains("belongs to another history") && line.contains("etcdctl member remove"), line);
         assertFalse(cluster.reachable().contains(id), line);
+        eventually("another member to report it", () -> cluster.reachable().stream()
+                .anyMatch(other ->
+                        cluster.member(other).divergence().otherHistory().contains(id)));
         cluster.forgetHalts();
     }
 
