@@ -31,15 +31,16 @@ record LargeKeys(int megabytes) {
 
     /// Repeats a write until it is acknowledged.
     static void set(V2Client leader, String key, String value) {
+        String path = key + "?noValueOnSuccess=true";
         try {
-            if (leader.set(key, value).ok()) {
+            if (leader.set(path, value).ok()) {
                 return;
             }
         } catch (IOException e) {
             // Repeated below, where a lasting failure is reported.
         }
         var _ = Eventually.await(
-                "a write of " + key, StateBench.STEP_LIMIT, () -> leader.set(key, value), V2Client.Reply::ok);
+                "a write of " + key, StateBench.STEP_LIMIT, () -> leader.set(path, value), V2Client.Reply::ok);
     }
 
     /// Compares every value in a member's own state.

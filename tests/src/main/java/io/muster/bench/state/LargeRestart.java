@@ -42,7 +42,7 @@ record LargeRestart(StateBench bench, LargeKeys keys, Path directory) {
             bench.done("");
 
             bench.begin("read every key");
-            require(LargeKeys.get(member, "/last?quorum=true").equals(LargeKeys.value(last)), "the last write is lost");
+            require(LargeKeys.get(member, "/last?quorum=true").equals(filler(last)), "the last write is lost");
             keys.verify(member);
             bench.done("all equal");
 
@@ -62,12 +62,17 @@ record LargeRestart(StateBench bench, LargeKeys keys, Path directory) {
     private int writeUntilSnapshot(V2Client member, Path data) {
         int number = 0;
         while (largestSnapshot(data) < keys.bytes()) {
-            require(number < 4 * keys.count() + 40_000, "no snapshot after " + number + " more writes");
-            LargeKeys.set(member, "/last", LargeKeys.value(++number));
+            require(number < keys.count() + 40_000, "no snapshot after " + number + " more writes");
+            LargeKeys.set(member, "/last", filler(++number));
         }
         // This one is only in the log.
-        LargeKeys.set(member, "/last", LargeKeys.value(++number));
+        LargeKeys.set(member, "/last", filler(++number));
         return number;
+    }
+
+    // Large values fill the log with fewer requests.
+    private static String filler(int number) {
+        return LargeKeys.value(number).repeat(8);
     }
 
     private void checkCopy() {
