@@ -65,6 +65,16 @@ public final class StoredState {
     /// @param dataDir is created, and must not have content
     /// @param walDir the directory of the log; null for a place below `dataDir`
     public static void found(Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image) {
+        try (Storage storage =
+                open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
+            found(storage, image);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Writes the same into an empty storage.
+    public static void found(Storage storage, StoreImage image) throws IOException {
         StoreImage begin = new StoreImage(
                 image.index(),
                 image.logTime(),
@@ -73,9 +83,10 @@ public final class StoredState {
                 image.history(),
                 image.access(),
                 image.cluster().forNewCluster());
-        List<Long> ids = identity.members().stream().map(member -> member.id()).toList();
+        List<Long> ids =
+                storage.identity().members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta = new SnapshotMeta(FIRST_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
-        write(dataDir, walDir, identity, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
+        write(storage, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
     }
 
     /// Whether a log is as [#found] has left it.
@@ -97,16 +108,22 @@ public final class StoredState {
             List<LogRecord.Entry> entries) {
         try (Storage storage =
                 open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
-            storage.save(meta, out -> StoreBytes.write(image, out));
-            storage.log().append(vote);
-            storage.log().append(new LogRecord.Replaced(meta.index(), meta.term()));
-            for (LogRecord.Entry entry : entries) {
-                storage.log().append(entry);
-            }
-            storage.log().flush();
+            write(storage, meta, image, vote, entries);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static void write(
+            Storage storage, SnapshotMeta meta, StoreImage image, LogRecord.Vote vote, List<LogRecord.Entry> entries)
+            throws IOException {
+        storage.save(meta, out -> StoreBytes.write(image, out));
+        storage.log().append(vote);
+        storage.log().append(new LogRecord.Replaced(meta.index(), meta.term()));
+        for (LogRecord.Entry entry : entries) {
+            storage.log().append(entry);
+        }
+        storage.log().flush();
     }
 
     private static Storage open(Path dataDir, @Nullable Path walDir, MemberIdentity identity) {

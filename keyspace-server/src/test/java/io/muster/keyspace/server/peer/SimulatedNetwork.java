@@ -30,6 +30,7 @@ public final class SimulatedNetwork {
     private final Map<Long, Links> running = new TreeMap<>();
     private final Set<Way> cut = new HashSet<>();
     private final Map<Way, Long> slow = new HashMap<>();
+    private final Map<Long, Integer> bytesASecond = new HashMap<>();
     private int usualNanos = 500_000;
 
     /// One direction between two members.
@@ -68,15 +69,21 @@ public final class SimulatedNetwork {
         slow.put(new Way(from, to), nanos);
     }
 
+    /// Limits the rate of each link to a member.
+    public void throttle(long to, int bytes) {
+        bytesASecond.put(to, bytes);
+    }
+
     /// Lets each frame take up to so long.
     public void takes(int nanos) {
         usualNanos = nanos;
     }
 
-    /// Ends all cuts and delays.
+    /// Ends all cuts, delays and limits.
     public void heal() {
         cut.clear();
         slow.clear();
+        bytesASecond.clear();
     }
 
     private boolean passes(long from, long to) {
@@ -178,6 +185,7 @@ public final class SimulatedNetwork {
         private @Nullable FrameReceiver farReceiver;
         private @Nullable Greeting greeted;
         private long silentSince;
+        private long deliveredNanos;
         private boolean delivering;
 
         private record Frame(long dueNanos, ByteBuffer bytes) {}
@@ -248,6 +256,14 @@ public final class SimulatedNetwork {
             }
         }
 
+        private long dueNanos(Frame next) {
+            Integer rate = bytesASecond.get(to);
+            return rate == null
+                    ? next.dueNanos()
+                    : Math.max(next.dueNanos(), deliveredNanos)
+                            + TimeUnit.SECONDS.toNanos(next.bytes().remaining()) / rate;
+        }
+
         private void deliver() {
             delivering = false;
             Frame next = sent.peek();
@@ -259,9 +275,10 @@ public final class SimulatedNetwork {
                 reset();
             } else if (!passes(near.settings.selfId(), to) || there.process.isPaused()) {
                 deliverAt(timeline.nanos() + RESEND_NANOS);
-            } else if (next.dueNanos() > timeline.nanos()) {
-                deliverAt(next.dueNanos());
+            } else if (dueNanos(next) > timeline.nanos()) {
+                deliverAt(dueNanos(next));
             } else {
+                deliveredNanos = timeline.nanos();
                 sent.remove();
                 if (!sent.isEmpty()) {
                     deliverAt(sent.peek().dueNanos());

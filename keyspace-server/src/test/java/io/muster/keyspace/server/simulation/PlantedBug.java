@@ -139,6 +139,10 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "A watch that waits for a later index is told of old events.",
                     Mutation.returns("store.LiveWatch", "wants", 1)),
             bug(
+                    "mixed-histories",
+                    "Members of different histories replicate to each other.",
+                    Mutation.returns("server.raft.HistoryClaim", "sharesHistoryWith", 1)),
+            bug(
                     "obeyed-contradiction",
                     "A committed entry is replaced without a word.",
                     Mutation.returns("server.raft.engine.CommittedEntries", "compare", 0),

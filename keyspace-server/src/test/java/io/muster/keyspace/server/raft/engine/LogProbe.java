@@ -19,6 +19,11 @@ public final class LogProbe {
         return node.isLeader();
     }
 
+    /// The id of the leader; 0 when it knows none.
+    public long leader() {
+        return node.leader() instanceof MemberEndpoint endpoint ? endpoint.id() : 0;
+    }
+
     /// The id of the member that this one voted for in its term; 0 when it has not voted.
     public long vote() {
         return node.vote() instanceof MemberEndpoint endpoint ? endpoint.id() : 0;
