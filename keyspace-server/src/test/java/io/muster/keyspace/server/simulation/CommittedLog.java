@@ -95,10 +95,14 @@ final class CommittedLog {
         return !written.isEmpty();
     }
 
-    /// Whether any member has written exactly this entry.
+    /// Whether any member has had exactly this entry.
     boolean has(LogRecord.Entry entry) {
         Written known = written.get(new Place(entry.index(), entry.term()));
         return known != null && Arrays.equals(entry.payload(), known.entry().payload());
+    }
+
+    boolean has(long index, long term) {
+        return written.containsKey(new Place(index, term));
     }
 
     boolean isCommitted(long index, long term) {
@@ -134,9 +138,14 @@ final class CommittedLog {
     ///
     /// @param previousTerm the term of the entry before it in that member's log; 0 when it is not known
     void written(long member, LogRecord.Entry entry, long previousTerm) {
+        exists(entry, previousTerm);
+        holders(entry.index(), entry.term()).add(member);
+    }
+
+    /// The same for an entry that may not be on any disk yet.
+    void exists(LogRecord.Entry entry, long previousTerm) {
         Place place = new Place(entry.index(), entry.term());
         Written known = written.computeIfAbsent(place, _ -> new Written(previousTerm, entry, new TreeSet<>()));
-        known.holders().add(member);
         same(entry, known);
         if (known.previousTerm() == 0) {
             written.put(place, new Written(previousTerm, entry, known.holders()));

@@ -70,6 +70,10 @@ final class MemberRecord {
         for (long index = log.snapshotIndex() + 1; index <= log.lastIndex(); index++) {
             terms.put(index, (long) log.termOf(index));
         }
+        entries.tailMap(log.lastIndex(), false).clear();
+        if (terms.isEmpty()) {
+            joined = null;
+        }
         // A lone member has applied the first entries of its term by now.
         compared = Math.min(log.snapshotIndex(), history().log().last());
         ledTerm = 0;
@@ -101,7 +105,7 @@ final class MemberRecord {
             case LogRecord.Entry entry -> {
                 terms.tailMap(entry.index(), true).clear();
                 entries.tailMap(entry.index(), true).clear();
-                if (forced) {
+                if (forced && !history().log().has(entry)) {
                     fork(entry.index() - 1);
                 } else if (!isAuthor(entry, log)) {
                     receives("entry " + entry.index(), other -> other.log().has(entry), log);
@@ -119,14 +123,17 @@ final class MemberRecord {
                 entries.tailMap(cut.fromIndex(), true).clear();
                 acknowledged = Math.min(acknowledged, cut.fromIndex() - 1);
             }
+            case LogRecord.Replaced(long index, long term) when index == origin.index() -> {
+                // A start writes the last records of the log again, here those of the restore.
+            }
             case LogRecord.Replaced(long index, long term) -> {
-                terms.clear();
                 entries.clear();
                 receives(
                         "a snapshot",
                         other -> other.log().isCommitted(index, term)
                                 || other.origin().index() == index,
                         log);
+                terms.clear();
                 terms.put(index, term);
                 committed = Math.max(committed, index);
             }
@@ -187,6 +194,12 @@ final class MemberRecord {
     /// Compares it with the other members.
     void compare(LogProbe log) {
         compareVote(log);
+        if (log.isLeader()) {
+            announceEntries(log);
+        } else if (ledTerm != 0) {
+            world.tell("member " + id + " steps down");
+            ledTerm = 0;
+        }
         if (log.isLeader() && ledTerm != log.term()) {
             ledTerm = log.term();
             history().leads(id, ledTerm, log);
@@ -209,6 +222,14 @@ final class MemberRecord {
         committed = Math.max(committed, compared);
         if (isBound()) {
             history().binds(id);
+        }
+    }
+
+    // A leader sends its entries before it writes them.
+    private void announceEntries(LogProbe log) {
+        joined = history();
+        for (long index = log.lastIndex(); index > log.applied() && !joined.log().has(index, log.termOf(index)); index--) {
+            joined.log().exists(log.entry(index), log.termOf(index - 1));
         }
     }
 

@@ -43,6 +43,14 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     Mutation.body("server.raft.engine.EmptyLog", "limited", code -> code.aload(1)
                             .areturn())),
             bug(
+                    "trusted-pair",
+                    "An emptied member of two counts at once, although a third member has joined.",
+                    Mutation.returns("server.raft.engine.EngineNode", "hasThirdMember", 0)),
+            bug(
+                    "forgotten-election",
+                    "A restarted member without a log does not know whom it elected before its last vote.",
+                    Mutation.returns("server.raft.engine.EmptyLog", "recall", 0)),
+            bug(
                     "forgotten-lack",
                     "A member that was stopped before it had the whole log votes.",
                     Mutation.returns("server.log.Storage", "setLacking", 0)),

@@ -11,6 +11,7 @@ import io.microraft.model.message.VoteResponse;
 import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.Storage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +63,11 @@ final class EmptyLog {
         this.othersHaveOne = restarted;
         this.mayHaveForgotten = restarted
                 || (recovered.entries().isEmpty() && recovered.snapshot().isEmpty());
-        for (LogRecord.Vote vote : recovered.votes()) {
+        recall(recovered.votes());
+    }
+
+    private void recall(List<LogRecord.Vote> saved) {
+        for (LogRecord.Vote vote : saved) {
             if (vote.votedFor() != 0) {
                 votes.put(Math.toIntExact(vote.term()), new MemberEndpoint(vote.votedFor()));
             }
@@ -192,6 +197,7 @@ final class EmptyLog {
                 && request.getTerm() == node.term()
                 && node.lastTerm() == node.term()
                 && request.getCommitIndex() <= node.commitIndex()
-                && node.isOneOfTwo();
+                && node.isOneOfTwo()
+                && !node.hasThirdMember();
     }
 }

@@ -178,13 +178,16 @@ final class EngineNode {
         return node.getLocalEndpoint();
     }
 
-    /// Whether the group is this member and one other voter, with no learner and no uncommitted third member.
+    /// Whether the committed group has two voters, and this member is one of them.
     boolean isOneOfTwo() {
         Collection<RaftEndpoint> voters = node.getCommittedMembers().getVotingMembers();
-        return voters.size() == 2
-                && voters.contains(self())
-                && voters.containsAll(node.getCommittedMembers().getMembers())
-                && voters.containsAll(node.getEffectiveMembers().getMembers());
+        return voters.size() == 2 && voters.contains(self());
+    }
+
+    /// Whether the group has more than two members, counting learners and uncommitted additions.
+    boolean hasThirdMember() {
+        return node.getCommittedMembers().getMembers().size() > 2
+                || node.getEffectiveMembers().getMembers().size() > 2;
     }
 
     /// The last index at which another member's log matches this leader's; -1 when this member does not

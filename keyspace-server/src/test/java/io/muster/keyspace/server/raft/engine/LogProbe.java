@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft.engine;
 
+import io.muster.keyspace.server.log.LogRecord;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -58,6 +59,11 @@ public final class LogProbe {
 
     public long snapshotIndex() {
         return node.snapshotIndex();
+    }
+
+    /// An entry that the log holds.
+    public LogRecord.Entry entry(long index) {
+        return new LogRecord.Entry(index, termOf(index), node.operation(index).encoded());
     }
 
     /// The term of an entry; 0 when the log does not hold the entry.
