@@ -1,14 +1,14 @@
 package io.muster.keyspace.server.simulation;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The histories of a world. A new one begins only where the operator has made that unavoidable.
 final class Histories {
     private final World world;
-    private final List<SimulatedHistory> all = new ArrayList<>();
+    private final List<SimulatedHistory> all = new CopyOnWriteArrayList<>();
     private final Map<Origin, SimulatedHistory> open = new HashMap<>();
 
     Histories(World world) {

@@ -10,6 +10,7 @@ import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.server.raft.engine.LogProbe;
+import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -73,7 +74,7 @@ final class MemberData {
         restoring = true;
         MemberFiles opened = files.open(identity.raisedTo(file.cluster().version()));
         try (Storage storage = Storage.open(opened, disk, SEGMENTS, Retention.DEFAULT)) {
-            StoredState.found(storage, file);
+            StoredState.found(storage, RestoredIndex.bump(file));
             record = new MemberRecord(world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -31,6 +31,7 @@ final class MemberRecord {
     private long acknowledged;
     private @Nullable SimulatedHistory joined;
     private boolean forced;
+    private boolean forked;
 
     MemberRecord(World world, long id, Origin origin) {
         this.world = world;
@@ -59,9 +60,10 @@ final class MemberRecord {
         return joined != null && committed >= joined.log().firstBatch();
     }
 
-    /// Whether the next entry that it writes begins a new history.
+    /// Whether it starts with `--force-new-cluster`, so that the first entry that it writes begins a new history.
     void setForced(boolean forced) {
         this.forced = forced;
+        forked = false;
     }
 
     /// A process has begun with this log.
@@ -105,9 +107,9 @@ final class MemberRecord {
             case LogRecord.Entry entry -> {
                 terms.tailMap(entry.index(), true).clear();
                 entries.tailMap(entry.index(), true).clear();
-                if (forced && !history().log().has(entry)) {
+                if (forced && !forked && !history().log().has(entry)) {
                     fork(entry.index() - 1);
-                } else if (!isAuthor(entry, log)) {
+                } else if (!forced && !isAuthor(entry, log)) {
                     receives("entry " + entry.index(), other -> other.log().has(entry), log);
                 }
                 joined = history();
@@ -174,7 +176,7 @@ final class MemberRecord {
     }
 
     private void fork(long lastIndex) {
-        forced = false;
+        forked = true;
         SimulatedHistory parent = history();
         committed = Math.max(parent.origin().index(), Math.min(committed, lastIndex));
         join(world.histories().fork(parent, committed));

@@ -76,9 +76,10 @@ final class Operator {
     }
 
     private void take(SimulatedMember member) {
+        SimulatedHistory own = member.history();
         // A member without a log may be about to join any history.
         for (SimulatedHistory history : world.histories().all()) {
-            if ((history == member.history() || !member.hasLog()) && !keepsQuorum(history, member)) {
+            if ((history == own || !member.hasLog()) && !keepsQuorum(history, member)) {
                 history.mayLoseQuorum();
             }
         }

@@ -87,6 +87,8 @@ final class Recovery {
     private Optional<SimulatedHistory> survivor() {
         return world.histories().all().reversed().stream()
                 .filter(history -> history.keepsQuorum() && (history.isEstablished() || isAwaited(history)))
+                // A forced start does not bring back a member that was removed.
+                .filter(history -> !history.voters().stream().allMatch(history::isRemoved))
                 .findFirst();
     }
 
