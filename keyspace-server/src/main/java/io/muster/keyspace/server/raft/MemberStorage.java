@@ -20,9 +20,10 @@ final class MemberStorage {
     static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
         if (settings.forceNewCluster()) {
             try (Storage storage = open(settings, machine, machine.disk())) {
-                RestoredStart.force(storage, settings);
+                // First, so that a crash cannot leave the forced log under the ID of the old history.
                 storage.saveHistory(
                         History.assigned(History.unreserved(machine.scheduler().random())));
+                RestoredStart.force(storage, settings);
             } catch (IOException e) {
                 throw new UnusableDataDir(
                         "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);

@@ -47,7 +47,8 @@ final class Histories {
 
     private boolean isUnknownToAMajority(SimulatedHistory history) {
         long without = world.members().stream()
-                .filter(member -> world.founders().contains(member.id()) && !member.data().holds(history))
+                .filter(member ->
+                        world.founders().contains(member.id()) && !member.data().holds(history))
                 .count();
         return without > world.founders().size() / 2;
     }

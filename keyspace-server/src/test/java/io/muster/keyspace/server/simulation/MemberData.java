@@ -75,7 +75,8 @@ final class MemberData {
         MemberFiles opened = files.open(identity.raisedTo(file.cluster().version()));
         try (Storage storage = Storage.open(opened, disk, SEGMENTS, Retention.DEFAULT)) {
             StoredState.found(storage, RestoredIndex.bump(file));
-            record = new MemberRecord(world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
+            record = new MemberRecord(
+                    world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -230,7 +230,9 @@ final class MemberRecord {
     // A leader sends its entries before it writes them.
     private void announceEntries(LogProbe log) {
         joined = history();
-        for (long index = log.lastIndex(); index > log.applied() && !joined.log().has(index, log.termOf(index)); index--) {
+        for (long index = log.lastIndex();
+                index > log.applied() && !joined.log().has(index, log.termOf(index));
+                index--) {
             joined.log().exists(log.entry(index), log.termOf(index - 1));
         }
     }

@@ -40,7 +40,11 @@ final class Operator {
                     case WIPE -> !member.isUp();
                     case RESTORE ->
                         !member.isUp() && world.founders().contains(member.id()) && files.containsKey(move.number(1));
-                    default -> !member.isUp() && !member.hasLeft() && member.hasLog() && !member.data().isSpoiled();
+                    default ->
+                        !member.isUp()
+                                && !member.hasLeft()
+                                && member.hasLog()
+                                && !member.data().isSpoiled();
                 };
         if (!possible) {
             return;
@@ -49,8 +53,7 @@ final class Operator {
         switch (move.kind()) {
             case ADD -> add(member);
             case REMOVE -> remove(member, move.number(1));
-            case SAVE ->
-                world.clients().backUp(member, image -> files.putIfAbsent(move.number(1), image));
+            case SAVE -> world.clients().backUp(member, image -> files.putIfAbsent(move.number(1), image));
             case EMPTY -> member.loseDisk();
             case ROT -> member.spoilDisk();
             case WIPE -> wipe(member);

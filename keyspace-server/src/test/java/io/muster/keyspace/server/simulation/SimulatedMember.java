@@ -5,17 +5,12 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.DataSettings;
-import io.muster.keyspace.server.log.LogRecord;
-import io.muster.keyspace.server.log.MemberFiles;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
-import io.muster.keyspace.server.log.SegmentSizes;
-import io.muster.keyspace.server.log.SimulatedDisk;
-import io.muster.keyspace.server.log.SimulatedFiles;
-import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.SimulatedProcess;
 import io.muster.keyspace.server.peer.PeerPort;
+import io.muster.keyspace.server.raft.CheckSettings;
 import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberProbe;
@@ -25,7 +20,6 @@ import io.muster.keyspace.server.raft.engine.EngineSizes;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.server.raft.engine.Promise;
 import io.muster.keyspace.store.StoreImage;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -302,7 +296,8 @@ final class SimulatedMember {
                         SNAPSHOT_COUNT,
                         WATCH_HISTORY,
                         false,
-                        maxVersion),
+                        maxVersion,
+                        CheckSettings.DEFAULT),
                 PeerPort.of(List.of(), null),
                 forced,
                 () -> BEGIN.plusNanos(world.timeline().nanos()).plus(clockError));

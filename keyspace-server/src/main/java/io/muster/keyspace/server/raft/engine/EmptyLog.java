@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +51,6 @@ final class EmptyLog {
     private boolean mayHaveForgotten;
     private boolean othersHaveOne;
     private boolean logged;
-    private @Nullable RaftMessage lastMessage;
 
     /// @param remember saves whether this member lacks a log that other members have
     EmptyLog(EngineNode node, Storage.Recovered recovered, Consumer<Boolean> remember) {
@@ -102,10 +100,12 @@ final class EmptyLog {
             tell();
             return;
         }
-        lastMessage = message;
         engine.accept(message);
-        lastMessage = null;
         noteVote();
+        // Not earlier, because the engine responds before it looks at the group changes among the new entries.
+        if (!counts() && isOnlyOther(message)) {
+            takePart();
+        }
     }
 
     private void noteVote() {
@@ -117,9 +117,6 @@ final class EmptyLog {
 
     /// The response that may be sent instead of the engine's.
     RaftMessage limited(RaftMessage response) {
-        if (!counts() && lastMessage != null && isOnlyOther(lastMessage)) {
-            takePart();
-        }
         return counts() ? response : uncounted.instead(response);
     }
 
@@ -196,7 +193,7 @@ final class EmptyLog {
         return message instanceof AppendEntriesRequest request
                 && request.getTerm() == node.term()
                 && node.lastTerm() == node.term()
-                && request.getCommitIndex() <= node.commitIndex()
+                && request.getCommitIndex() <= node.lastApplied()
                 && node.isOneOfTwo()
                 && !node.hasThirdMember();
     }
