@@ -53,8 +53,10 @@ final class FaultSchedule {
         if (fault instanceof NetworkFault.LongCut) {
             return Duration.ofMillis(random.nextLong(11_000, 20_000));
         }
-        boolean brief = rounds > 1 && random.nextInt(3) == 0;
-        return Duration.ofMillis(brief ? random.nextLong(200, 2_000) : random.nextLong(2_000, 4_000));
+        if (rounds == 1) {
+            return Duration.ofMillis(random.nextLong(2_000, 3_000));
+        }
+        return Duration.ofMillis(random.nextInt(3) == 0 ? random.nextLong(200, 2_000) : random.nextLong(2_000, 4_000));
     }
 
     /// The time without faults after it.

@@ -135,6 +135,6 @@ sealed interface MembershipFault extends Fault {
     private static void awaitLargeSnapshot(ChaosCluster cluster, ChaosMember replaced) {
         ChaosMember other = cluster.others(replaced).getFirst();
         other.awaitsSnapshots(3, ".snap", 0, ChaosCluster.RECOVERY_LIMIT);
-        other.awaitsSnapshots(1, ".snap", 1 << 20, ChaosCluster.RECOVERY_LIMIT);
+        other.awaitsSnapshots(1, ".snap", 1 << 20, SNAPSHOT_LIMIT);
     }
 }
