@@ -90,7 +90,8 @@ final class FaultSchedule {
                 new OperatorFault.RestoreOne(pick()),
                 new OperatorFault.ForgottenForce(pick()),
                 new OperatorFault.MixedVersions(),
-                new HistoryFault.RestoreAll(pick(), random.nextBoolean()),
+                // The others wait 10 s for a late member, which the first round saves.
+                new HistoryFault.RestoreAll(pick(), random.nextBoolean() && rounds > 1),
                 new HistoryFault.RestoreDifferent(pick(), random.nextBoolean()),
                 new HistoryFault.ForcedStart(pick()),
                 new HistoryFault.EmptiedMajority(pick()),
