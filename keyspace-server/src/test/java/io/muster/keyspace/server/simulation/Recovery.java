@@ -44,10 +44,7 @@ final class Recovery {
         if (members(kept).stream().anyMatch(SimulatedMember::awaitsRestart)) {
             members(kept).forEach(this::upgrade);
         }
-        await(
-                "the cluster version is not raised",
-                () -> kept.log().image().cluster().version() == ClusterRecord.LATEST_VERSION
-                        && agree(kept, members(kept)));
+        await("the cluster version is not raised", () -> isRaisedIfPossible(kept) && agree(kept, members(kept)));
         long limit = world.timeline().nanos() + LIFETIME_NANOS_MAX;
         while (hasTemporary(kept.log().image().root())) {
             if (world.timeline().nanos() > limit) {
@@ -160,6 +157,13 @@ final class Recovery {
                         .allMatch(member -> member.history() == history
                                 && member.applied() == history.log().last()
                                 && world.clients().hasToldAll(member));
+    }
+
+    // A member that was added but never started blocks the raise. That happens when the response is lost.
+    private boolean isRaisedIfPossible(SimulatedHistory history) {
+        StoreImage image = history.log().image();
+        return image.cluster().version() == ClusterRecord.LATEST_VERSION
+                || image.members().present().keySet().stream().anyMatch(id -> world.member(id) == null);
     }
 
     private void upgrade(SimulatedMember member) {
