@@ -53,8 +53,12 @@ record BurstClients(List<MemberClient> members, Random random, Evidence evidence
             if (member.get("/absent", "") instanceof MemberClient.Reply.Answer now && now.index() >= due) {
                 String key = Load.FOLDER + "/large/" + n % LARGE_VALUES;
                 boolean exists = member.get(key, "") instanceof MemberClient.Reply.Answer old && old.isDone();
-                set(new KeyClient(member, false), key, evidence.unique("l" + n++ + "-" + FILLING));
-                due = now.index() + (exists ? INDEXES_PER_CHANGE : INDEXES_PER_NEW_VALUE);
+                // Values that an earlier history left are changed only after the missing ones are stored.
+                if (!exists || n >= LARGE_VALUES) {
+                    set(new KeyClient(member, false), key, evidence.unique("l" + n + "-" + FILLING));
+                    due = now.index() + (exists ? INDEXES_PER_CHANGE : INDEXES_PER_NEW_VALUE);
+                }
+                n++;
             }
             Thread.sleep(100);
         }
