@@ -73,8 +73,8 @@ final class CatchUpStream {
     // The last index at which the follower's log is known to match.
     private long position;
 
-    // The end of what was sent last. Its term need not be read from the log, which may begin after it.
-    private Place sentThrough = new Place(0, 0);
+    // The last entry of the chosen snapshot. Its term need not be read from the log, which may begin after it.
+    private Place snapshotEnd = new Place(0, 0);
     private long awaited;
     private int lastPart = -1;
     private long progressedAt;
@@ -177,7 +177,7 @@ final class CatchUpStream {
     private void choose() {
         Snapshot file = storage.snapshots().newest().orElse(null);
         if (file != null) {
-            sentThrough = new Place(file.meta().index(), file.meta().term());
+            snapshotEnd = new Place(file.meta().index(), file.meta().term());
         }
         if (canReadLog() && (file == null || isLogCheaper(file))) {
             pin = storage.pin(position);
@@ -201,7 +201,7 @@ final class CatchUpStream {
 
     private boolean canReadLog() {
         long after = storage.log().firstIndex() - 1;
-        boolean termKnown = position == 0 || position == sentThrough.index;
+        boolean termKnown = position == 0 || position == snapshotEnd.index;
         return position >= unreadableThrough && (position > after || (position == after && termKnown));
     }
 
@@ -233,7 +233,7 @@ final class CatchUpStream {
     private void sendEntries() {
         long after = position;
         long through = Math.min(context.store.flushedApplied(), after + ENTRIES_PER_REQUEST);
-        Place known = after == 0 ? new Place(0, 0) : sentThrough;
+        Place known = after == 0 ? new Place(0, 0) : snapshotEnd;
         if (after >= through) {
             return;
         }
@@ -244,7 +244,6 @@ final class CatchUpStream {
                 return;
             }
             LogEntry last = result.get().entries.getLast();
-            sentThrough = new Place(last.getIndex(), last.getTerm());
             send(TransferMessages.probe(node.self(), term, after, result.get().previousTerm)
                     .setLogEntries(result.get().entries)
                     .setCommitIndex(last.getIndex())

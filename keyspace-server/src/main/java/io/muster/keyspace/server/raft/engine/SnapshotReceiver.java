@@ -83,6 +83,9 @@ final class SnapshotReceiver {
         } else {
             busy = true;
             installing = chunk.getSnapshotChunkIndex() == chunk.getSnapshotChunkCount() - 1;
+            if (installing) {
+                dropContradicted(request.getSnapshotIndex());
+            }
             worker.run(() -> incoming.add(chunk, request.getTerm()), progress -> stored(request, progress));
         }
     }
@@ -160,9 +163,17 @@ final class SnapshotReceiver {
         respond();
     }
 
-    // The log lacks the snapshot's last entry, so each uncommitted entry is in the snapshot or contradicts it.
-    // MicroRaft
-    // 0.7 would keep the later ones, and would not roll back a membership change among them.
+    // An entry at the snapshot's index has another term. After a crash between saving and installing the snapshot, it
+    // and its successors would pass for the snapshot's log.
+    private void dropContradicted(long snapshotIndex) {
+        if (node.lastIndex() >= snapshotIndex) {
+            node.truncateFrom(snapshotIndex);
+            store.flush();
+        }
+    }
+
+    // Each uncommitted entry is in the snapshot or contradicts it. MicroRaft 0.7 would not roll back a membership
+    // change among them.
     private void dropUncommitted() {
         if (node.lastIndex() > node.commitIndex()) {
             node.truncateFrom(node.commitIndex() + 1);

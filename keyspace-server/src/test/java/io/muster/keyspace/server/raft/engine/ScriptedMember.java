@@ -92,6 +92,13 @@ final class ScriptedMember implements AutoCloseable {
         return new ScriptedMember(root, new FileDisk(), QUIET, neededIndex, FOUNDERS);
     }
 
+    /// What a stopped member would start from.
+    static Storage.Recovered recovered(Path root) {
+        try (Storage storage = open(root, identity(FOUNDERS), new FileDisk())) {
+            return storage.recovered();
+        }
+    }
+
     /// Starts one without a log, or restarts it.
     static ScriptedMember startEmpty(Path root) {
         return new ScriptedMember(root, new FileDisk(), QUIET, 0, FOUNDERS);

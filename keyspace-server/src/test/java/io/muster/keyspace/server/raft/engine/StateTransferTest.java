@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,6 +82,34 @@ class StateTransferTest {
         third.start();
         assertCatchesUp(cluster);
         assertTrue(third.bytesReceived < 1.3 * STATE_BYTES, third.bytesReceived + " bytes");
+    }
+
+    /// The log of a restarted leader begins after its snapshot, so it cannot tell the term of the snapshot's entry.
+    @Test
+    void aLostRequestAfterTheSnapshotDoesNotCauseAnotherSnapshot() {
+        EngineCluster cluster = filled(2);
+        int saved = cluster.leader().replica.snapshots;
+        for (int key = 0; cluster.leader().replica.snapshots == saved; key++) {
+            cluster.write("/" + key % KEYS, VALUE_BYTES);
+        }
+        fill(cluster, KEYS / 10);
+        List<EngineCluster.Node> both = List.of(cluster.leader(), cluster.follower());
+        both.forEach(EngineCluster.Node::stop);
+        both.forEach(EngineCluster.Node::start);
+        cluster.run(Duration.ofSeconds(10));
+        AtomicInteger requests = new AtomicInteger();
+        cluster.onTheWay = message -> cluster.third().replica.loads == 1
+                        && MessageReader.decode(1, message.duplicate()) instanceof AppendEntriesRequest request
+                        && !request.getLogEntries().isEmpty()
+                        && requests.incrementAndGet() == 1
+                ? MessageWriter.encode(TransferMessages.probe(request.getSender(), request.getTerm(), 0, 0)
+                                .build())
+                        .position(5)
+                : message;
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        assertTrue(requests.get() > 0);
+        assertEquals(1, cluster.third().replica.loads);
     }
 
     @Test
