@@ -76,6 +76,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "kept-promotion",
                     "A learner whose promotion was taken back wants to lead.",
                     Mutation.returns("server.raft.engine.SnapshotReceiver", "dropUncommitted", 0),
+                    Mutation.returns("server.raft.engine.SnapshotReceiver", "dropContradicted", 0),
                     Mutation.returns("server.raft.engine.EngineNode", "isVoter", 1)),
             bug(
                     "early-promotion",
