@@ -34,6 +34,8 @@ class LargeStateIT {
                 new PrintStream(report, true, UTF_8),
                 "--parts=" + part,
                 "--megabytes=3",
+                // Otherwise the whole log stays on the heap, and no state is transferred.
+                "--snapshot-count=20",
                 "--java-options=-XX:TieredStopAtLevel=1",
                 "--election-timeout=8000",
                 "--dir=" + directory);

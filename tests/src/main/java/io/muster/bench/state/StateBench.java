@@ -21,10 +21,12 @@ public final class StateBench {
 
     private final PrintStream out;
     private final int electionMillis;
+    private final int snapshotCount;
     private final String javaOptions;
     private long stepStart;
 
-    private StateBench(PrintStream out, int electionMillis, String javaOptions) {
+    private StateBench(PrintStream out, int electionMillis, int snapshotCount, String javaOptions) {
+        this.snapshotCount = snapshotCount;
         this.javaOptions = javaOptions;
         this.out = out;
         this.electionMillis = electionMillis;
@@ -48,6 +50,7 @@ public final class StateBench {
                 "--parts=restart,catch-up",
                 "--megabytes=N",
                 "--election-timeout=MS",
+                "--snapshot-count=N",
                 "--java-options=TEXT",
                 BenchOptions.DIRECTORY);
         List<String> parts = options.list("--parts", PARTS);
@@ -57,6 +60,7 @@ public final class StateBench {
         StateBench bench = new StateBench(
                 out,
                 (int) options.number("--election-timeout", 1000, 500, 50_000),
+                (int) options.number("--snapshot-count", 10_000, 10, 1_000_000),
                 options.text("--java-options").orElse(""));
         Files.createDirectories(options.directory());
         for (String part : parts) {
@@ -89,7 +93,8 @@ public final class StateBench {
                 "env",
                 "MUSTER_JAVA_OPTS=" + keys.heapOptions() + " " + javaOptions,
                 Image.current().program("keyspace-server").toString(),
-                "--election-timeout=" + electionMillis);
+                "--election-timeout=" + electionMillis,
+                "--snapshot-count=" + snapshotCount);
         return StaticCluster.start(program, directory, members);
     }
 
