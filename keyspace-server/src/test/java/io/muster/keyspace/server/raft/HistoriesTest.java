@@ -90,7 +90,7 @@ class HistoriesTest {
         cluster.startMember(1);
 
         awaitStop(1);
-        assertEquals("first", cluster.get(1, "/a", Consistency.LOCAL));
+        assertEquals("first", recovered(1, "/a"));
     }
 
     @Test
@@ -118,7 +118,7 @@ class HistoriesTest {
 
         awaitStop(3);
         assertNotEquals(second, awaitHistory(1, 2));
-        assertEquals("second", cluster.get(3, "/a", Consistency.LOCAL));
+        assertEquals("second", recovered(3, "/a"));
     }
 
     /// The last write is on the leader and on the member that is restored again. The third member lacks it.
@@ -176,6 +176,14 @@ class HistoriesTest {
         }
         write(2, "/b", "second");
         awaitHistory(2, 3);
+    }
+
+    // A stopped member has applied only the entries that it knew to be committed. A forced start applies all.
+    private String recovered(long id, String key) {
+        cluster.stopAll();
+        cluster.startAlone(id);
+        cluster.awaitLeader();
+        return cluster.get(id, key, Consistency.LINEARIZABLE);
     }
 
     // Earlier builds do not write this file.
