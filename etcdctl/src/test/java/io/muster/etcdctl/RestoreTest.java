@@ -187,9 +187,7 @@ class RestoreTest {
         flags.addAll(List.of(more));
         server = RunningServer.start(ServerConfig.parse(flags, Map.of()));
         Eventually.await("a leader", () -> get("/health").statusCode() == 200);
-        if (directory.equals("original")) {
-            Eventually.await("the publication", () -> seen().index() > 0);
-        }
+        Eventually.await("the client URL", () -> get("/v2/members").body().contains('"' + url + '"'));
     }
 
     private CommandLine restore(String directory, String... more) {
