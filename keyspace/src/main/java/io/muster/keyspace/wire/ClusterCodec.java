@@ -1,9 +1,9 @@
 package io.muster.keyspace.wire;
 
 import io.muster.keyspace.membership.ClusterRecord;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The encoding of the [ClusterRecord] and its parts within an entry or a snapshot.
 final class ClusterCodec {
@@ -24,7 +24,7 @@ final class ClusterCodec {
     }
 
     static Map<Long, Integer> readVersions(ByteReader in) {
-        Map<Long, Integer> versions = new HashMap<>();
+        Map<Long, Integer> versions = new TreeMap<>();
         for (int left = in.size(); left > 0; left--) {
             versions.put(in.number(), version(in));
         }
