@@ -8,19 +8,13 @@ import io.muster.bench.Image;
 import io.muster.bench.V2Client;
 import io.muster.bench.V2Client.Reply;
 import io.muster.dist.ContainerCluster.Member;
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.testing.Eventually;
 import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -119,49 +113,22 @@ class ContainersIT {
     @Test
     void membersAreReplacedOneByOneByThoseOfTheNewImage() {
         String known = cluster.leader().etcdctl("member", "list").output();
-        AtomicInteger written = new AtomicInteger();
+        int written = 0;
 
         for (Member member : cluster.members()) {
-            V2Client other = otherThan(member).client();
-            AtomicBoolean replacing = new AtomicBoolean(true);
-            Concurrently.run(
-                    () -> {
-                        try {
-                            cluster.replace(member, image);
-                            cluster.awaitHealthy();
-                        } finally {
-                            replacing.set(false);
-                        }
-                    },
-                    () -> {
-                        do {
-                            int i = written.getAndIncrement();
-                            Eventually.await(
-                                    "write " + i, LIMIT, () -> other.set("/upgraded/" + i, "v" + i), Reply::ok);
-                        } while (replacing.get());
-                    });
+            Member other = otherThan(member);
+            set(other, "/upgraded/" + written, "v" + written);
+            written++;
+            cluster.replace(member, image);
+            set(other, "/upgraded/" + written, "v" + written);
+            written++;
+            cluster.awaitHealthy();
         }
 
-        Map<String, String> acknowledged = IntStream.range(0, written.get())
-                .boxed()
-                .collect(Collectors.toMap(i -> "/upgraded/" + i, i -> "v" + i));
         for (Member member : cluster.members()) {
-            V2Client client = member.client();
-            Eventually.await("the raise on " + member.name(), LIMIT, () -> client.get("/metrics")
-                    .body()
-                    .contains("\nmuster_cluster_version " + ClusterRecord.LATEST_VERSION));
-            Map<String, String> stored = new HashMap<>();
-            Eventually.await(
-                            "the keys on " + member.name(),
-                            LIMIT,
-                            () -> client.get("/v2/keys/upgraded?quorum=true"),
-                            Reply::ok)
-                    .json()
-                    .path("node")
-                    .path("nodes")
-                    .forEach(node -> stored.put(
-                            node.path("key").asText(), node.path("value").asText()));
-            assertEquals(acknowledged, stored, member.name());
+            for (int i = 0; i < written; i++) {
+                assertEquals("v" + i, quorumGet(member, "/upgraded/" + i));
+            }
         }
         assertEquals(
                 identities(known),

@@ -11,7 +11,6 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
-import io.muster.keyspace.server.raft.VersionGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +49,6 @@ record DataDirCheck(String action, List<String> warnings) {
             throw RunningServer.bothKinds(dataDir);
         }
         if (member.isPresent()) {
-            VersionGuard.check(member.get(), config.raft(), dataDir);
             ResumedMember.check(config, member.get());
             ResumedMember.warning(config, member.get()).ifPresent(warnings::add);
             if (config.forceNewCluster()) {

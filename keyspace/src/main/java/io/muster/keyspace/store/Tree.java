@@ -23,39 +23,15 @@ public sealed interface Tree {
     long createdIndex();
 
     /// A node with a value.
-    ///
-    /// @param checksum of the value, for [TreeDigest]
-    record File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex, int checksum)
-            implements Tree {
-        public File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex) {
-            this(value, expiration, modifiedIndex, createdIndex, TreeDigest.checksum(value));
-        }
-
-        File expiring(Instant when) {
-            return new File(value, when, modifiedIndex, createdIndex, checksum);
-        }
-    }
+    record File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex) implements Tree {}
 
     /// A node with children.
     ///
     /// @param children by last segment, in the order of their UTF-8 bytes
-    /// @param sum of the children's digests, see [TreeDigest]
     record Directory(
-            PSortedMap<String, Tree> children,
-            @Nullable Instant expiration,
-            long modifiedIndex,
-            long createdIndex,
-            long sum)
+            PSortedMap<String, Tree> children, @Nullable Instant expiration, long modifiedIndex, long createdIndex)
             implements Tree {
         static final Directory EMPTY_ROOT = made(0, null);
-
-        public Directory(
-                PSortedMap<String, Tree> children,
-                @Nullable Instant expiration,
-                long modifiedIndex,
-                long createdIndex) {
-            this(children, expiration, modifiedIndex, createdIndex, TreeDigest.sum(children));
-        }
 
         static Directory made(long index, @Nullable Instant expiration) {
             return new Directory(TreePMap.empty(Key.NAME_ORDER), expiration, index, index);
@@ -76,19 +52,11 @@ public sealed interface Tree {
         }
 
         Directory with(String name, Tree child) {
-            int named = TreeDigest.checksum(name);
-            long changed = sumWithout(name, named) + TreeDigest.term(named, child);
-            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex, changed);
+            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex);
         }
 
         Directory without(String name) {
-            long changed = sumWithout(name, TreeDigest.checksum(name));
-            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex, changed);
-        }
-
-        private long sumWithout(String name, int nameChecksum) {
-            Tree child = children.get(name);
-            return child == null ? sum : sum - TreeDigest.term(nameChecksum, child);
+            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex);
         }
 
         /// This directory without a node below it, and without the directories that have nothing else in them.
@@ -109,7 +77,7 @@ public sealed interface Tree {
         }
 
         Directory expiring(@Nullable Instant when) {
-            return new Directory(children, when, modifiedIndex, createdIndex, sum);
+            return new Directory(children, when, modifiedIndex, createdIndex);
         }
     }
 }

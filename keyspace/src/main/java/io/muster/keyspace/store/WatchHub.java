@@ -15,7 +15,6 @@ final class WatchHub {
     private final Object lock = new Object();
     private final EventHistory history;
     private final WatchTable live = new WatchTable();
-    private long restoredIndex;
 
     WatchHub(int historySize) {
         history = new EventHistory(historySize);
@@ -27,8 +26,7 @@ final class WatchHub {
             long since = follow.sinceIndex();
             long oldest = history.oldestIndex();
             if (since != 0 && Long.compareUnsigned(since, oldest) < 0) {
-                String cause = "the requested history has been cleared [%d/%d]".formatted(oldest, since)
-                        + (since <= restoredIndex ? RestoredIndex.cause(restoredIndex) : "");
+                String cause = "the requested history has been cleared [%d/%d]".formatted(oldest, since);
                 return new Watch.Refused(new Failure(ErrorCode.EVENT_INDEX_CLEARED, cause, index));
             }
             Event past = since == 0 ? null : history.scan(follow);
@@ -73,11 +71,8 @@ final class WatchHub {
     }
 
     /// Continues from another store's history; what was watched here has missed events, so every watch ends.
-    ///
-    /// @param restoredIndex as in the cluster record
-    void restore(List<HistorySlot> slots, long lastIndex, long restoredIndex, String reason) {
+    void restore(List<HistorySlot> slots, long lastIndex, String reason) {
         synchronized (lock) {
-            this.restoredIndex = restoredIndex;
             history.restore(slots, lastIndex);
         }
         endAll(reason);

@@ -38,8 +38,7 @@ record ChaosOptions(
 
     /// Whether the run includes a fault.
     boolean wants(Fault fault) {
-        Fault kind = fault instanceof HistoryFault.Bootstrap ? new OperatorFault.MixedVersions() : fault;
-        return only.isEmpty() || only.contains(kind.name());
+        return only.isEmpty() || only.contains(fault.name());
     }
 
     boolean plants(PlantedBug bug) {

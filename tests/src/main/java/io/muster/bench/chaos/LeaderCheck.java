@@ -15,7 +15,6 @@ final class LeaderCheck {
 
     private final Map<Long, MemberEvents> byTerm = new HashMap<>();
     private final Violations violations;
-    private int earlierTerms;
 
     LeaderCheck(Violations violations) {
         this.violations = violations;
@@ -36,14 +35,8 @@ final class LeaderCheck {
         }
     }
 
-    /// Forgets the leaders so far, because another history may use the same terms.
-    void endHistory() {
-        earlierTerms += byTerm.size();
-        byTerm.clear();
-    }
-
     /// The number of terms with a leader.
     int terms() {
-        return earlierTerms + byTerm.size();
+        return byTerm.size();
     }
 }

@@ -74,11 +74,6 @@ final class LoopbackNetwork implements Network {
     }
 
     @Override
-    public void throttle(int member, int bytesPerSecond) {
-        proxy.throttle(member, bytesPerSecond);
-    }
-
-    @Override
     public void heal() {
         proxy.heal();
     }

@@ -31,10 +31,7 @@ sealed interface Network extends AutoCloseable permits NamespaceNetwork, Loopbac
     /// Delays all traffic of a member until [#heal].
     void delay(int member, Duration by);
 
-    /// Limits the rate of each connection to a member until [#heal].
-    void throttle(int member, int bytesPerSecond);
-
-    /// Ends all cuts, delays and limits.
+    /// Ends all cuts and delays.
     void heal();
 
     @Override

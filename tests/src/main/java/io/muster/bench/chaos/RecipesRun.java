@@ -44,7 +44,8 @@ final class RecipesRun {
     ///
     /// @return the exit code
     int toItsEnd() throws Exception {
-        faults.startCluster();
+        cluster.start();
+        faults.announce();
         Workloads takers = new Workloads(violations);
         try {
             workUnderFaults(takers);

@@ -9,17 +9,12 @@ import java.util.zip.CRC32C;
 /// The beginning of a snapshot file, big-endian: magic, format, cluster id, index, term, members, length of
 /// the payload, CRC32C of all these.
 ///
-/// Format 1 has 32 bits for the length and for each of the two member counts. Format 2 has 64 bits for the length
-/// and 16 for each count, so both are equally long, and the format can be chosen after the payload is written.
-/// Format 2 is written only when the length needs it, so that earlier releases can read all other snapshots.
-///
 /// @param payloadLength the size of the following state in bytes
-record SnapshotHeader(SnapshotMeta meta, long payloadLength) {
+record SnapshotHeader(SnapshotMeta meta, int payloadLength) {
     static final int LARGEST = 1 << 16;
 
     private static final long MAGIC = 0x4d75_7374_6572_5321L; // "MusterS!"
-    private static final int NARROW = 1;
-    private static final int WIDE = 2;
+    private static final int FORMAT = 1;
     private static final int SMALLEST = 72;
 
     /// The size of the header in bytes.
@@ -29,27 +24,18 @@ record SnapshotHeader(SnapshotMeta meta, long payloadLength) {
 
     ByteBuffer encode(long clusterId) {
         SnapshotMeta.Group group = meta.group();
-        boolean wide = payloadLength > Integer.MAX_VALUE;
         ByteBuffer header = ByteBuffer.allocate(length(group))
                 .putLong(MAGIC)
-                .putInt(wide ? WIDE : NARROW)
+                .putInt(FORMAT)
                 .putLong(clusterId)
                 .putLong(meta.index())
                 .putLong(meta.term())
-                .putLong(group.sinceIndex());
-        if (wide) {
-            header.putShort((short) group.members().size())
-                    .putShort((short) group.voters().size());
-        } else {
-            header.putInt(group.members().size()).putInt(group.voters().size());
-        }
+                .putLong(group.sinceIndex())
+                .putInt(group.members().size())
+                .putInt(group.voters().size());
         group.members().forEach(header::putLong);
         group.voters().forEach(header::putLong);
-        if (wide) {
-            header.putLong(payloadLength);
-        } else {
-            header.putInt((int) payloadLength);
-        }
+        header.putInt(payloadLength);
         return header.putInt(checksum(header.slice(0, header.position()))).flip();
     }
 
@@ -60,9 +46,7 @@ record SnapshotHeader(SnapshotMeta meta, long payloadLength) {
         if (bytes.limit() < SMALLEST || bytes.getLong() != MAGIC) {
             throw new Damaged("is not a snapshot");
         }
-        int format = bytes.getInt();
-        boolean wide = format == WIDE;
-        if (format != NARROW && !wide) {
+        if (bytes.getInt() != FORMAT) {
             throw new Damaged("has a format that this release does not read");
         }
         if (bytes.getLong() != clusterId) {
@@ -71,13 +55,13 @@ record SnapshotHeader(SnapshotMeta meta, long payloadLength) {
         long index = bytes.getLong();
         long term = bytes.getLong();
         long sinceIndex = bytes.getLong();
-        int members = wide ? bytes.getShort() : bytes.getInt();
-        int voters = wide ? bytes.getShort() : bytes.getInt();
-        if (members < 0 || voters < 0 || ((long) members + voters) * 8 + (wide ? 12 : 8) > bytes.remaining()) {
+        int members = bytes.getInt();
+        int voters = bytes.getInt();
+        if (members < 0 || voters < 0 || (members + voters) * 8L + 8 > bytes.remaining()) {
             throw new Damaged("is damaged at offset " + bytes.position());
         }
         SnapshotMeta.Group group = new SnapshotMeta.Group(sinceIndex, ids(bytes, members), ids(bytes, voters));
-        long payloadLength = wide ? bytes.getLong() : bytes.getInt();
+        int payloadLength = bytes.getInt();
         int checked = bytes.position();
         if (bytes.getInt() != checksum(bytes.slice(0, checked))) {
             throw new Damaged("is damaged in its first " + checked + " bytes");

@@ -25,7 +25,6 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     private static final long PAUSE_NANOS = LinkAcknowledgements.PAUSE.toNanos();
 
     private final LinkAcceptor acceptor;
-    private final FrameReceiver receiver;
     private final Callback readable = new WhenReadable();
     private final AtomicBoolean answering = new AtomicBoolean();
     private ByteBuffer buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
@@ -36,7 +35,6 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     InboundLink(EndPoint endPoint, Executor executor, LinkAcceptor acceptor) {
         super(endPoint, executor);
         this.acceptor = acceptor;
-        this.receiver = acceptor.newReceiver();
     }
 
     boolean hasHello() {
@@ -115,7 +113,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
                 speaks = true;
                 acceptor.speaks(from.from(), this);
             }
-            acceptor.received(from.from(), buffer.slice(start, length), receiver);
+            acceptor.received(from.from(), buffer.slice(start, length));
         }
         if (!buffer.hasRemaining() && buffer.capacity() > 16 * USUAL_BUFFER) {
             buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
@@ -128,7 +126,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         if (objection.isEmpty()) {
             acceptor.welcomed(from.from(), this);
             acknowledgedAt = System.nanoTime();
-            answer(new byte[] {Hello.WELCOME, acceptor.acknowledgement()});
+            answer(new byte[] {Hello.WELCOME, LinkAcknowledgements.ACKNOWLEDGEMENT});
             return true;
         }
         LOG.warn("peer link refused peer={} reason=\"it {}\"", peer(), objection);
@@ -147,7 +145,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         long now = System.nanoTime();
         if (hello != null && now - acknowledgedAt >= PAUSE_NANOS) {
             acknowledgedAt = now;
-            answer(new byte[] {acceptor.acknowledgement()});
+            answer(new byte[] {LinkAcknowledgements.ACKNOWLEDGEMENT});
         }
     }
 

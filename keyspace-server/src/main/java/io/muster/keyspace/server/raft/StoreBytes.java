@@ -12,9 +12,12 @@ final class StoreBytes {
     private StoreBytes() {}
 
     /// Writes a whole store.
-    static void write(StoreImage image, OutputStream to) throws IOException {
+    ///
+    /// @return the checksum that [SnapshotCodec#encode(StoreImage, io.muster.keyspace.wire.ByteSink)]
+    ///     returns
+    static int write(StoreImage image, OutputStream to) throws IOException {
         try {
-            SnapshotCodec.encode(image, (bytes, offset, count) -> {
+            return SnapshotCodec.encode(image, (bytes, offset, count) -> {
                 try {
                     to.write(bytes, offset, count);
                 } catch (IOException e) {

@@ -167,10 +167,11 @@ class StorageCrashTest {
         return now;
     }
 
-    private static State recovered(Storage storage) throws IOException {
+    private static State recovered(Storage storage) {
         TreeMap<Long, Long> entries = new TreeMap<>();
-        storage.replay(entry ->
-                entries.put(entry.index(), ByteBuffer.wrap(entry.payload()).getLong()));
+        for (LogRecord.Entry entry : storage.recovered().entries()) {
+            entries.put(entry.index(), ByteBuffer.wrap(entry.payload()).getLong());
+        }
         long snapshot = storage.recovered()
                 .snapshot()
                 .map(found -> found.meta().index())

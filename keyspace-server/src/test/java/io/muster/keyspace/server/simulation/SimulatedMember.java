@@ -1,16 +1,18 @@
 package io.muster.keyspace.server.simulation;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.DataSettings;
-import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.Retention;
+import io.muster.keyspace.server.log.SegmentSizes;
+import io.muster.keyspace.server.log.SimulatedDisk;
+import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.SimulatedProcess;
 import io.muster.keyspace.server.peer.PeerPort;
-import io.muster.keyspace.server.raft.CheckSettings;
+import io.muster.keyspace.server.raft.Heap;
 import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberProbe;
@@ -19,7 +21,7 @@ import io.muster.keyspace.server.raft.RaftSettings;
 import io.muster.keyspace.server.raft.engine.EngineSizes;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.server.raft.engine.Promise;
-import io.muster.keyspace.store.StoreImage;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -33,39 +35,49 @@ final class SimulatedMember {
 
     private static final long CLUSTER = 0xC1;
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
+    private static final RaftSettings SETTINGS =
+            new RaftSettings(Duration.ofMillis(100), Duration.ofSeconds(1), SNAPSHOT_COUNT, WATCH_HISTORY, false);
+    private static final SegmentSizes SEGMENTS = new SegmentSizes(4096, 1 << 14);
     private static final EngineSizes SIZES = new EngineSizes(4096, 4096, 512);
 
     private final World world;
     private final MemberInfo info;
     private final List<MemberInfo> met;
+    private final List<Long> founders;
     private final RandomGenerator random;
-    private MemberData data;
+    private SimulatedDisk disk;
+    private SimulatedFiles files;
     private @Nullable SimulatedProcess process;
     private @Nullable Running running;
     private Duration clockError = Duration.ZERO;
     private int usualForceNanos = 2_000_000;
     private long forceNanos;
     private boolean diskMayEndIt;
+    private boolean spoiled;
     private boolean left;
-    private boolean odd;
-    private int maxVersion = ClusterRecord.LATEST_VERSION;
-    private int startedWith;
-    private int mostSupported;
+    private final MemberRecord record;
 
     /// @param member the program
     private record Running(Member member, LogProbe log) {}
 
     /// @param met the members when it was added
-    SimulatedMember(World world, MemberInfo info, List<MemberInfo> met, RandomGenerator random) {
+    SimulatedMember(World world, MemberInfo info, List<MemberInfo> met, List<Long> founders, RandomGenerator random) {
         this.world = world;
         this.info = info;
         this.met = met;
+        this.founders = founders;
         this.random = random;
-        this.data = newData();
+        this.record = new MemberRecord(world, info.id());
+        this.disk = newDisk();
+        this.files = newFiles();
     }
 
     long id() {
         return info.id();
+    }
+
+    MemberInfo info() {
+        return info;
     }
 
     boolean isRunning() {
@@ -75,11 +87,6 @@ final class SimulatedMember {
     /// Whether it has stopped for good, because it was removed.
     boolean hasLeft() {
         return left;
-    }
-
-    /// Lets it start again although it was told that it had been removed.
-    void comeBack() {
-        left = false;
     }
 
     boolean isUp() {
@@ -93,64 +100,45 @@ final class SimulatedMember {
         return running.member();
     }
 
-    MemberData data() {
-        return data;
-    }
-
-    SimulatedHistory history() {
-        return data.record().history();
+    SimulatedDisk disk() {
+        return disk;
     }
 
     /// Starts the program, unless it runs already. It may end before it is ready.
     void start() {
-        start(false);
-    }
-
-    /// Starts the program with `--force-new-cluster`.
-    void startAlone() {
-        data.record().setForced(true);
-        start(true);
-        data.record().setForced(false);
-    }
-
-    private void start(boolean forced) {
         if (process != null) {
             return;
         }
-        mostSupported = Math.max(mostSupported, maxVersion);
-        startedWith = maxVersion;
         SimulatedProcess started = new SimulatedProcess(world.timeline(), random, this::check);
         process = started;
         diskMayEndIt = false;
         Machine machine = new Machine(
                 started,
-                (_, _, wanted) -> data.files().open(wanted),
-                data.disk(),
-                MemberData.SEGMENTS,
+                (_, _, wanted) -> files.open(wanted),
+                disk,
+                SEGMENTS,
                 SIZES,
                 new RoomyHeap(),
                 world.network().of(started),
                 line -> halted(started, line));
         try {
-            Member member = Member.start(settings(forced), machine, new CompositeMeterRegistry());
+            Member member = Member.start(settings(), machine, new CompositeMeterRegistry());
             LogProbe log = MemberProbe.logOf(member);
-            data.record().begins(log);
+            record.begins(log);
             running = new Running(member, log);
             var _ = member.gone().thenRun(() -> world.timeline().after(0, () -> leave(started)));
+            world.started(this);
             check();
         } catch (SimulatedProcess.Ended e) {
             // It was killed before it was ready.
         } catch (UnusableDataDir e) {
             end(started);
             String refusal = "member " + id() + " does not start: " + e.getMessage();
-            boolean tooOld = isTooOld(refusal);
-            if (!data.isSpoiled() && !tooOld) {
+            if (!spoiled) {
                 throw new Violation(refusal);
             }
             world.tell(refusal);
-            if (!tooOld) {
-                loseDisk();
-            }
+            loseDisk();
         }
     }
 
@@ -158,7 +146,7 @@ final class SimulatedMember {
     void kill() {
         if (process != null) {
             end(process);
-            data.disk().restart(random);
+            disk.restart(random);
         }
     }
 
@@ -167,7 +155,7 @@ final class SimulatedMember {
         if (process != null) {
             end(process);
         }
-        data.disk().crash(random);
+        disk.crash(random);
     }
 
     /// Stops the program as an operator does.
@@ -181,42 +169,17 @@ final class SimulatedMember {
                 return;
             }
             end(old);
-            data.disk().restart(random);
+            disk.restart(random);
         }
     }
 
     /// Replaces the disk by an empty one.
     void loseDisk() {
         losePower();
-        data = newData();
-        world.histories().diskLost(id());
-        odd = false;
-        left = false;
-    }
-
-    /// Replaces its data with that of a snapshot file.
-    void restore(StoreImage file) {
-        loseDisk();
-        data.restore(new MemberIdentity(CLUSTER, id(), met, world.founders()), file);
-    }
-
-    /// Sets `--max-cluster-version` for its next start.
-    void supportUpTo(int version) {
-        maxVersion = version;
-    }
-
-    /// Whether it was last started with a lower `--max-cluster-version` than it has now.
-    boolean awaitsRestart() {
-        return startedWith < maxVersion;
-    }
-
-    boolean hasSupported(int version) {
-        return mostSupported >= version;
-    }
-
-    /// Whether it has stopped with this data because the other members have another history.
-    boolean wasStoppedAsOdd() {
-        return odd;
+        disk = newDisk();
+        files = newFiles();
+        record.losesDisk();
+        spoiled = false;
     }
 
     void pause(long nanos) {
@@ -233,13 +196,18 @@ final class SimulatedMember {
     /// Notes what it has said to another member.
     void promised(Promise promise) {
         if (running != null) {
-            data.record().promises(promise, running.log());
+            record.promises(promise, running.log());
         }
     }
 
     /// Whether it has entries or a snapshot on its disk.
     boolean hasLog() {
-        return data.record().hasLog();
+        return record.hasLog();
+    }
+
+    /// Whether it has nothing of the log yet, or too little to count for majorities.
+    boolean isLacking() {
+        return !record.hasLog() || files.isLacking();
     }
 
     /// Lets each force take up to so long.
@@ -254,13 +222,14 @@ final class SimulatedMember {
 
     /// Spoils a byte of what is on the disk.
     void spoilDisk() {
-        data.spoil(random);
+        spoiled = true;
+        disk.rot(random);
     }
 
     /// Lets the disk be well from now on.
     void mendDisk() {
         forceNanos = 0;
-        data.disk().stopAtForce(Integer.MAX_VALUE);
+        disk.stopAtForce(Integer.MAX_VALUE);
     }
 
     /// Ends the process when it forces something for the n-th time from now.
@@ -270,9 +239,9 @@ final class SimulatedMember {
         if (process != null) {
             diskMayEndIt = true;
             if (fails) {
-                data.disk().failAtForce(nth);
+                disk.failAtForce(nth);
             } else {
-                data.disk().stopAtForce(nth);
+                disk.stopAtForce(nth);
             }
         }
     }
@@ -282,44 +251,49 @@ final class SimulatedMember {
         return running == null ? 0 : running.log().applied();
     }
 
+    /// Whether it has everything again that was committed when it lost its disk.
+    boolean hasCaughtUp(long committed) {
+        return running != null && applied() >= committed && !files.isLacking() && !spoiled;
+    }
+
     boolean isLeader() {
         return running != null && running.log().isLeader();
     }
 
-    private MemberSettings settings(boolean forced) {
+    private MemberSettings settings() {
         return new MemberSettings(
-                new Membership(CLUSTER, info, met, world.founders()),
-                new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
-                new RaftSettings(
-                        Duration.ofMillis(100),
-                        Duration.ofSeconds(1),
-                        SNAPSHOT_COUNT,
-                        WATCH_HISTORY,
-                        false,
-                        maxVersion,
-                        CheckSettings.DEFAULT),
+                new Membership(CLUSTER, info, met, founders),
+                new DataSettings(Path.of("/m" + id()), null, Retention.DEFAULT, 1),
+                SETTINGS,
                 PeerPort.of(List.of(), null),
-                forced,
+                false,
                 () -> BEGIN.plusNanos(world.timeline().nanos()).plus(clockError));
     }
 
-    private MemberData newData() {
-        return new MemberData(world, id(), () -> running == null ? null : running.log(), () -> {
-            if (process != null) {
-                process.spend(random.nextInt(usualForceNanos) + forceNanos);
+    private SimulatedDisk newDisk() {
+        return new SimulatedDisk(new SimulatedDisk.Observer() {
+            @Override
+            public void written(LogRecord written) {
+                record.writes(written, applied());
+            }
+
+            @Override
+            public void forcing() {
+                SimulatedProcess forcing = process;
+                if (forcing != null) {
+                    forcing.spend(random.nextInt(usualForceNanos) + forceNanos);
+                }
             }
         });
     }
 
+    private SimulatedFiles newFiles() {
+        return new SimulatedFiles(Path.of("/m" + id()));
+    }
+
     private void halted(SimulatedProcess halting, String line) {
         halting.end();
-        if (line.contains("belongs to another history")
-                && !(history().keepsQuorum() && history().isEstablished())) {
-            world.tell("member " + id() + " halts, because the others do not have " + history());
-            odd = true;
-        } else if (isTooOld(line)) {
-            world.tell("member " + id() + " halts, because of the cluster version");
-        } else if (diskMayEndIt || data.isSpoiled()) {
+        if (diskMayEndIt || spoiled) {
             world.tell("member " + id() + " halts, because of its disk");
         } else {
             world.found("member " + id() + " halted: " + line);
@@ -327,14 +301,9 @@ final class SimulatedMember {
         world.timeline().after(0, () -> {
             if (process == halting) {
                 end(halting);
-                data.disk().restart(random);
+                disk.restart(random);
             }
         });
-    }
-
-    private boolean isTooOld(String refusal) {
-        return refusal.contains("--max-cluster-version")
-                && history().log().image().cluster().version() > startedWith;
     }
 
     private void leave(SimulatedProcess removed) {
@@ -356,11 +325,29 @@ final class SimulatedMember {
     // Called after each of its tasks.
     private void check() {
         if (running != null) {
-            data.record().compare(running.log());
-            if (data.record().isBound()) {
-                world.clients().watch(this);
-            }
+            record.compare(running.log());
         }
         world.check();
+    }
+
+    /// A heap with room for everything.
+    private record RoomyHeap() implements Heap {
+        @Override
+        public long mostBytes() {
+            return 1L << 40;
+        }
+
+        @Override
+        public long usedBytes() {
+            return 0;
+        }
+
+        @Override
+        public long liveBytes() {
+            return 0;
+        }
+
+        @Override
+        public void collect() {}
     }
 }

@@ -5,7 +5,6 @@ import io.microraft.model.RaftModelFactory;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
-import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
@@ -45,7 +44,15 @@ final class MessageReader {
                         .setQuerySequenceNumber(in.getLong())
                         .setFlowControlSequenceNumber(in.getLong())
                         .build();
-            case MessageKind.NOT_APPENDED -> decodeRejection(sender, term, in);
+            case MessageKind.NOT_APPENDED ->
+                MODELS.createAppendEntriesFailureResponseBuilder()
+                        .setGroupId(MessageKind.GROUP)
+                        .setSender(sender)
+                        .setTerm(term)
+                        .setExpectedNextIndex(in.getLong())
+                        .setQuerySequenceNumber(in.getLong())
+                        .setFlowControlSequenceNumber(in.getLong())
+                        .build();
             case MessageKind.SNAPSHOT -> decodeSnapshot(sender, term, in);
             case MessageKind.SNAPSHOT_WANTED ->
                 MODELS.createInstallSnapshotResponseBuilder()
@@ -124,32 +131,6 @@ final class MessageReader {
         return request.setLogEntries(entries).build();
     }
 
-    private static RaftMessage decodeRejection(RaftEndpoint sender, int term, ByteBuffer in) {
-        AppendEntriesFailureResponse response = MODELS.createAppendEntriesFailureResponseBuilder()
-                .setGroupId(MessageKind.GROUP)
-                .setSender(sender)
-                .setTerm(term)
-                .setExpectedNextIndex(in.getLong())
-                .setQuerySequenceNumber(in.getLong())
-                .setFlowControlSequenceNumber(in.getLong())
-                .build();
-        return in.hasRemaining() ? new CommitHint(response, in.getLong()) : response;
-    }
-
-    private static SnapshotPart decodePart(byte[] bytes, int number, int count, ByteBuffer in) {
-        if (number >= count) {
-            throw new IllegalArgumentException("part " + number + " of a snapshot of " + count + " parts");
-        }
-        if (!in.hasRemaining()) {
-            return new SnapshotPart(bytes, null, 0);
-        }
-        SnapshotPart.Manifest manifest = new SnapshotPart.Manifest(in.getLong(), in.getInt(), in.getInt());
-        if (manifest.partBytes() <= 0 || Math.ceilDiv(manifest.length(), manifest.partBytes()) != count) {
-            throw new IllegalArgumentException("snapshot of " + count + " parts with " + manifest);
-        }
-        return new SnapshotPart(bytes, manifest, in.getInt());
-    }
-
     private static RaftMessage decodeSnapshot(RaftEndpoint sender, int term, ByteBuffer in) {
         boolean leader = in.get() != 0;
         int snapshotTerm = in.getInt();
@@ -184,7 +165,7 @@ final class MessageReader {
                     .setSnapshotChunkIndex(number)
                     .setSnapshotChunkCount(count)
                     .setGroupMembersView(group)
-                    .setOperation(decodePart(part, number, count, in))
+                    .setOperation(SnapshotPart.received(number, count, part))
                     .build());
         }
         return request.build();

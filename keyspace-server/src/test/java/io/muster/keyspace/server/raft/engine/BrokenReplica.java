@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.raft.engine;
 
-import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.log.SnapshotContent;
 import java.io.InputStream;
 import java.time.Instant;
@@ -27,12 +26,7 @@ record BrokenReplica(RuntimeException broken) implements Replica {
     }
 
     @Override
-    public int clusterVersion() {
-        return ClusterRecord.LATEST_VERSION;
-    }
-
-    @Override
-    public Runnable load(InputStream snapshot, long length, long raftIndex) {
+    public void restore(InputStream snapshot, long length) {
         throw broken;
     }
 }

@@ -15,6 +15,7 @@ import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.SimulatedDisk;
 import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.loop.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -99,6 +100,8 @@ class VoteOnDiskTest {
         };
         DiskWait wait = new DiskWait(
                 new EngineClock(Duration.ofHours(1), System::nanoTime), Duration.ofHours(1), System::nanoTime);
-        return new EngineStore(storage, wait, halt, () -> 0);
+        try (SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halt)) {
+            return new EngineStore(storage, saver, wait, halt, () -> 0);
+        }
     }
 }
