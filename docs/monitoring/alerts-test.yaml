@@ -101,3 +101,22 @@ tests:
         eval_time: 10m
         exp_samples:
           - {labels: '{alertname="WritesUnanswered",instance="a"}', value: 1}
+
+  - name: a member with other data that is replaced, then one of another history
+    interval: 1m
+    input_series:
+      - {series: 'muster_diverged_members{job="muster",instance="a",reason="data"}', values: 0x4 1x4 0x10}
+      - {series: 'muster_diverged_members{job="muster",instance="b",reason="data"}', values: 0x4 1x4 0x10}
+      - {series: 'muster_diverged_members{job="muster",instance="a",reason="history"}', values: 0x14 1x5}
+      - {series: 'muster_diverged_members{job="muster",instance="b",reason="history"}', values: 0x20}
+    promql_expr_test:
+      - {expr: &reasons 'count by (alertname, reason) (ALERTS{alertstate="firing"})', eval_time: 4m, exp_samples: []}
+      - expr: *reasons
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="MembersDiverged",reason="data"}', value: 1}
+      - {expr: *reasons, eval_time: 10m, exp_samples: []}
+      - expr: *reasons
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="MembersDiverged",reason="history"}', value: 1}

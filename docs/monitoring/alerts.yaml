@@ -33,6 +33,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no leader and cannot accept writes"
           action: "Restart the members that are down. If quorum is permanently lost, start one surviving member with --force-new-cluster."
+      # The members that still run report the odd one until it is removed or repaired.
+      - alert: MembersDiverged
+        expr: max by (job, reason) (muster_diverged_members) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Members of {{ $labels.job }} differ in their {{ $labels.reason }}"
+          action: "Run etcdctl cluster-health to find the member. Remove it, and add it again with an empty data directory."
       - alert: WritesRefused
         expr: muster_writes_refused == 1
         labels: {severity: critical}

@@ -13,8 +13,10 @@ import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.MembersJson;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// The command `cluster-health`, which checks every member.
 record ClusterHealth(Cluster cluster, Terminal terminal) {
@@ -49,22 +51,30 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
 
     private boolean checkAll(List<MemberInfo> members) throws CommandFailure {
         boolean healthy = false;
+        Set<String> divergences = new LinkedHashSet<>();
         for (MemberInfo member : members) {
-            healthy |= check(member);
+            healthy |= check(member, divergences);
         }
         Palette palette = terminal.palette();
+        for (String divergence : divergences) {
+            terminal.printLine("divergence: " + divergence.replaceAll("\\p{Cc}", " "));
+        }
+        if (healthy && !divergences.isEmpty()) {
+            terminal.printLine(palette.bad("cluster is degraded"));
+            return false;
+        }
         terminal.printLine(healthy ? palette.good("cluster is healthy") : palette.bad("cluster is unhealthy"));
         return healthy;
     }
 
-    private boolean check(MemberInfo member) throws CommandFailure {
+    private boolean check(MemberInfo member, Set<String> divergences) throws CommandFailure {
         String id = "member " + member.hexId();
         if (member.clientUrls().isEmpty()) {
             terminal.printLine(id + " is unreachable: no available published client urls");
             return false;
         }
         for (String url : member.clientUrls()) {
-            Optional<Boolean> health = health(member, url);
+            Optional<Boolean> health = health(member, url, divergences);
             if (health.isPresent()) {
                 String word = health.get() ? "healthy" : "unhealthy";
                 terminal.printLine(id + " is " + word + ": got " + word + " result from " + url);
@@ -75,9 +85,10 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
         return false;
     }
 
-    private Optional<Boolean> health(MemberInfo member, String url) throws CommandFailure {
+    private Optional<Boolean> health(MemberInfo member, String url, Set<String> divergences) throws CommandFailure {
         try {
             HttpResponse reply = cluster.askOne(Endpoint.parse(url), HttpRequest.get("/health"));
+            HealthJson.divergence(reply.body()).ifPresent(divergences::add);
             return Optional.of(HealthJson.read(reply.body()));
         } catch (IOException | IllegalArgumentException e) {
             terminal.printLine("failed to check the health of member %s on %s: Get %s/health: %s"

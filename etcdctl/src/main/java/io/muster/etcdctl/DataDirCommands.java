@@ -6,10 +6,12 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on data directories of members. The members need not run.
@@ -35,7 +37,7 @@ final class DataDirCommands {
     ExitCode backUp(DataDirPaths from, DataDirPaths to) throws CommandFailure {
         try {
             Backup backup = Backup.of(from.data(), from.wal(), to.data());
-            begin(NewCluster.alone(backup), to, backup.image());
+            begin(NewCluster.alone(backup), to, backup.image(), OptionalLong.empty());
             warnOfV3(backup);
             backup.closedBecause()
                     .ifPresent(reason -> terminal.printError(
@@ -66,9 +68,11 @@ final class DataDirCommands {
     }
 
     /// `snapshot restore`.
-    ExitCode restore(NewCluster cluster, DataDirPaths to, StoreImage image) throws CommandFailure {
+    ///
+    /// @param bump the value of `--bump-revision`
+    ExitCode restore(NewCluster cluster, DataDirPaths to, StoreImage image, OptionalLong bump) throws CommandFailure {
         try {
-            begin(cluster, to, image);
+            begin(cluster, to, image, bump);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -80,8 +84,9 @@ final class DataDirCommands {
         backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
     }
 
-    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image) throws IOException {
-        cluster.begin(to.data(), to.wal(), image);
+    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, OptionalLong bump) throws IOException {
+        StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
+        cluster.begin(to.data(), to.wal(), bumped);
         terminal.printLine(to.data() + " holds the keyspace as of index " + Long.toUnsignedString(image.index())
                 + " for member " + cluster.self().hexId() + " ("
                 + cluster.self().name() + ") of the new cluster "

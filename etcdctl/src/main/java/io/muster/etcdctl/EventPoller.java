@@ -12,6 +12,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.WatchRequest;
+import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.wire.Reply;
 import io.muster.keyspace.wire.V2Request;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ final class EventPoller {
     private final boolean resumes;
     private final Deque<KeysResponse> found = new ArrayDeque<>();
     private WatchRequest follow;
+    private long readAt;
 
     /// @param resumes whether to continue with the current state when the history is gone, instead of failing
     EventPoller(Cluster cluster, WatchRequest follow, boolean resumes, Terminal terminal) {
@@ -37,10 +39,15 @@ final class EventPoller {
         this.terminal = terminal;
     }
 
+    /// Continues among the keys of a state that an earlier run read at this index.
+    void continuesStateOf(long index) {
+        readAt = index;
+    }
+
     /// Waits for the next event.
     ///
     /// If the history is gone, a resuming watch reports that. It then returns the existing keys that changed
-    /// meanwhile.
+    /// meanwhile. After a restore it returns all keys, because any of them may have an earlier value again.
     KeysResponse next() throws CommandFailure {
         while (found.isEmpty()) {
             HttpResponse reply = poll();
@@ -52,11 +59,16 @@ final class EventPoller {
                 continue;
             }
             Reply read = KeysResponse.read(reply);
-            if (resumes && KeysResponse.isRefusal(read, ErrorCode.EVENT_INDEX_CLEARED)) {
-                terminal.printError("missed: changes of " + follow.key() + " from index "
-                        + Long.toUnsignedString(follow.sinceIndex())
-                        + " on have left the history; continuing with the current state");
-                readCurrentState();
+            if (resumes
+                    && read instanceof Reply.Refused refused
+                    && KeysResponse.isRefusal(read, ErrorCode.EVENT_INDEX_CLEARED)) {
+                String since = Long.toUnsignedString(follow.sinceIndex());
+                if (RestoredIndex.inCause(refused.cause()) > readAt) {
+                    startOver("the cluster was restored after index " + Long.toUnsignedString(follow.sinceIndex() - 1));
+                } else {
+                    reportMissed("changes of " + follow.key() + " from index " + since + " on have left the history");
+                    readCurrentState();
+                }
                 continue;
             }
             KeysResponse answer = KeysResponse.of(read, reply);
@@ -66,9 +78,20 @@ final class EventPoller {
         return found.removeFirst();
     }
 
+    /// Reports that the requested index has no meaning in this cluster, and continues with all existing keys.
+    void startOver(String reason) throws CommandFailure {
+        reportMissed(reason);
+        follow = new WatchRequest(follow.key(), follow.recursive(), follow.stream(), 0);
+        readCurrentState();
+    }
+
+    private void reportMissed(String reason) {
+        terminal.printError("missed: " + reason + "; continuing with the current state");
+    }
+
     /// Queues an event with [Action#GET] for each existing key that was written since the requested index, in
     /// the order of their writes. Later events follow. Removed keys are lost.
-    void readCurrentState() throws CommandFailure {
+    private void readCurrentState() throws CommandFailure {
         // A linearizable read: a member that lags behind would cause an endless series of such reads.
         Read now = new Read(follow.key(), follow.recursive(), false, Read.Consistency.LINEARIZABLE);
         HttpResponse reply = ask(HttpRequest.of(V2Request.of(now)));

@@ -1,10 +1,13 @@
 package io.muster.etcdctl;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.ClusterUnavailable;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.keyspace.server.offline.EtcdDb;
 import io.muster.keyspace.server.offline.NewCluster;
@@ -14,19 +17,22 @@ import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.MessageJson;
 import io.muster.keyspace.wire.SnapshotFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// The `snapshot` commands. A saved file is complete and checked, or absent.
 final class SnapshotCommands {
@@ -38,14 +44,19 @@ final class SnapshotCommands {
 
     /// The current content of a member's store.
     static SnapshotFile.Content fetch(Cluster cluster) throws CommandFailure {
-        return content(download(cluster).body(), "what " + cluster.list(",") + " sent");
+        BytesInMemory bytes = new BytesInMemory();
+        download(cluster, bytes::emptied);
+        return parse(bytes, sender(cluster), SnapshotFile::read);
     }
 
-    private static HttpResponse download(Cluster cluster) throws CommandFailure {
+    private static String sender(Cluster cluster) {
+        return "what " + cluster.list(",") + " sent";
+    }
+
+    private static void download(Cluster cluster, Supplier<OutputStream> target) throws CommandFailure {
         HttpResponse reply;
         try {
-            // Without a time limit.
-            reply = cluster.ask(HttpRequest.hold("/v2/snapshot"));
+            reply = cluster.download("/v2/snapshot", target);
         } catch (ClusterUnavailable e) {
             throw e.asError(ExitCode.BAD_ARGUMENTS);
         }
@@ -55,25 +66,24 @@ final class SnapshotCommands {
         if (reply.status() != 200) {
             throw fault(MessageJson.read(reply.body()).orElse("unexpected HTTP status " + reply.status()));
         }
-        return reply;
     }
 
     static ExitCode save(Cluster cluster, String name, Terminal terminal) throws CommandFailure {
-        HttpResponse reply = download(cluster);
-        content(reply.body(), "what " + cluster.list(",") + " sent");
         Path file = Path.of(name);
         Path part = Path.of(name + ".part");
         try {
             Files.deleteIfExists(part);
-            try (FileChannel channel = FileChannel.open(
-                    part, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), FOR_OWNER_ALONE)) {
-                ByteBuffer bytes = ByteBuffer.wrap(reply.body());
-                while (bytes.hasRemaining()) {
-                    channel.write(bytes);
-                }
+            try (FileChannel channel = FileChannel.open(part, Set.of(CREATE_NEW, READ, WRITE), FOR_OWNER_ALONE)) {
+                BytesInFile bytes = new BytesInFile(channel);
+                download(cluster, bytes::emptied);
+                var _ = parse(bytes, sender(cluster), SnapshotFile::check);
                 channel.force(true);
+                Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            } finally {
+                Files.deleteIfExists(part);
             }
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw fault("cannot write " + Reason.of(file, e));
         }
@@ -81,12 +91,14 @@ final class SnapshotCommands {
         return ExitCode.OK;
     }
 
+    private record Status(SnapshotFile.Content content, long size) {}
+
     static ExitCode status(String name, String format, Terminal terminal) throws CommandFailure {
-        byte[] bytes = read(name);
-        SnapshotFile.Content content = content(bytes, name);
+        Status status = read(name, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
+        SnapshotFile.Content content = status.content();
         String hash = Integer.toHexString(content.hash());
         String revision = Long.toUnsignedString(content.image().index());
-        List<String> row = List.of(hash, revision, String.valueOf(content.keys()), humanSize(bytes.length));
+        List<String> row = List.of(hash, revision, String.valueOf(content.keys()), humanSize(status.size()));
         terminal.printLine(
                 switch (format) {
                     case "simple" -> String.join(", ", row);
@@ -94,12 +106,12 @@ final class SnapshotCommands {
                         JsonWriter json = new JsonWriter().open();
                         json.member("hash", Integer.toUnsignedLong(content.hash()));
                         json.unsigned("revision", content.image().index());
-                        json.member("totalKey", content.keys()).member("totalSize", bytes.length);
+                        json.member("totalKey", content.keys()).member("totalSize", status.size());
                         yield new String(json.close().toByteArray(), StandardCharsets.UTF_8);
                     }
                     case "fields" ->
                         "\"Hash\" : " + Integer.toUnsignedLong(content.hash()) + "\n\"Revision\" : " + revision
-                                + "\n\"Keys\" : " + content.keys() + "\n\"Size\" : " + bytes.length;
+                                + "\n\"Keys\" : " + content.keys() + "\n\"Size\" : " + status.size();
                     case "table" -> V3Table.of(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"), List.of(row));
                     default -> throw fault("no such format: " + format + "; give simple, json, table or fields");
                 });
@@ -112,13 +124,15 @@ final class SnapshotCommands {
             String founders,
             String token,
             List<String> peerUrls,
+            OptionalLong bump,
             DataDirCommands.DataDirPaths to,
             Terminal terminal)
             throws CommandFailure {
-        SnapshotFile.Content content = content(read(name), name);
+        SnapshotFile.Content content = read(name, SnapshotFile::read);
         try {
-            NewCluster cluster = NewCluster.of(member, founders, token, peerUrls);
-            return new DataDirCommands(terminal).restore(cluster, to, content.image());
+            NewCluster cluster =
+                    NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
+            return new DataDirCommands(terminal).restore(cluster, to, content.image(), bump);
         } catch (IllegalArgumentException e) {
             throw fault(String.valueOf(e.getMessage()));
         }
@@ -133,18 +147,30 @@ final class SnapshotCommands {
         }
     }
 
-    private static byte[] read(String name) throws CommandFailure {
+    private static <T> T read(String name, Function<SnapshotFile.Bytes, T> parser) throws CommandFailure {
+        Path file = Path.of(name);
         try {
             refuseV3(name);
-            return Files.readAllBytes(Path.of(name));
+            if (Files.isRegularFile(file)) {
+                try (FileChannel channel = FileChannel.open(file)) {
+                    return parse(new BytesInFile(channel), name, parser);
+                } catch (UncheckedIOException e) {
+                    throw e.getCause();
+                }
+            }
+            // A pipe can be read only once.
+            BytesInMemory bytes = new BytesInMemory();
+            Files.copy(file, bytes);
+            return parse(bytes, name, parser);
         } catch (IOException e) {
-            throw fault("cannot read " + Reason.of(Path.of(name), e));
+            throw fault("cannot read " + Reason.of(file, e));
         }
     }
 
-    private static SnapshotFile.Content content(byte[] bytes, String name) throws CommandFailure {
+    private static <T> T parse(SnapshotFile.Bytes bytes, String name, Function<SnapshotFile.Bytes, T> parser)
+            throws CommandFailure {
         try {
-            return SnapshotFile.read(bytes);
+            return parser.apply(bytes);
         } catch (MalformedBytesException e) {
             throw fault(name + " " + e.getMessage());
         }

@@ -7,6 +7,7 @@ import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,8 +46,14 @@ final class V3Commands {
             .withDefault("http://localhost:2380");
     private static final Flag SKIP_HASH =
             Flag.toggle("skip-hash-check", "restore: ignored; the checksum is always verified");
+    private static final Flag BUMP = Flag.number(
+                    "bump-revision",
+                    "restore: increase the index by exactly this; if omitted, beyond all indexes used before")
+            .withDefault("");
+    private static final Flag MARK_COMPACTED =
+            Flag.toggle("mark-compacted", "restore: watches from earlier indexes fail; implied by any increase");
     private static final List<Flag> RESTORE_FLAGS =
-            List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS, SKIP_HASH);
+            List.of(DATA_DIR, WAL_DIR, NAME, CLUSTER, TOKEN, PEER_URLS, SKIP_HASH, BUMP, MARK_COMPACTED);
     private static final List<Flag> FLAGS = Stream.of(
                     V3Options.FLAGS, List.of(ALL_MEMBERS), RESTORE_FLAGS, List.of(GlobalOptions.HELP))
             .flatMap(List::stream)
@@ -145,12 +152,17 @@ final class V3Commands {
 
     private ExitCode restore(Arguments line, String file) throws CommandFailure {
         String dataDir = line.text(DATA_DIR).isEmpty() ? line.text(NAME) + ".etcd" : line.text(DATA_DIR);
+        OptionalLong bump = line.isGiven(BUMP) ? OptionalLong.of(line.number(BUMP)) : OptionalLong.empty();
+        if (line.isSet(MARK_COMPACTED) && bump.equals(OptionalLong.of(0))) {
+            throw usage("--mark-compacted contradicts --bump-revision 0; omit one of them");
+        }
         return SnapshotCommands.restore(
                 file,
                 line.text(NAME),
                 line.text(CLUSTER),
                 line.text(TOKEN),
                 List.of(line.text(PEER_URLS).split(",", -1)),
+                bump,
                 DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)),
                 terminal);
     }

@@ -25,7 +25,7 @@ record WatchCommands(Cluster cluster, Output output) {
                 Event event = answer.event();
                 boolean read = event.node().dir() || print(follow, answer);
                 if (read && cursor != null) {
-                    cursor.save(event);
+                    cursor.save(answer);
                 }
                 wanted = event.node().dir() || (read && follow.stream());
             }
@@ -66,9 +66,9 @@ record WatchCommands(Cluster cluster, Output output) {
             while (true) {
                 switch (items.take()) {
                     case WatchItem.Change change -> {
-                        react(words, change.event());
+                        react(words, change.response().event());
                         if (cursor != null) {
-                            cursor.save(change.event());
+                            cursor.save(change.response());
                         }
                     }
                     case WatchItem.End end -> throw end.reason();
@@ -80,7 +80,7 @@ record WatchCommands(Cluster cluster, Output output) {
     private static void listen(EventPoller events, BlockingQueue<WatchItem> items) {
         try {
             while (true) {
-                items.add(new WatchItem.Change(events.next().event()));
+                items.add(new WatchItem.Change(events.next()));
             }
         } catch (CommandFailure e) {
             items.add(new WatchItem.End(e));
@@ -105,7 +105,7 @@ record WatchCommands(Cluster cluster, Output output) {
     }
 
     private sealed interface WatchItem {
-        record Change(Event event) implements WatchItem {}
+        record Change(KeysResponse response) implements WatchItem {}
 
         record End(CommandFailure reason) implements WatchItem {}
     }

@@ -6,6 +6,7 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.cluster.HttpRequest;
 import io.muster.etcdctl.http.HttpResponse;
+import io.muster.keyspace.Action;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
@@ -23,7 +24,9 @@ import java.util.Optional;
 /// A file with the position of a watch, so that the next run continues there and prints the events since then.
 /// The position is saved after an event is printed. A watch that is killed in between prints that event again.
 ///
-/// The file has one line: the cluster's id, the index of the last printed event, and the key.
+/// The file has one line: the cluster's id, the index of the last printed event, and the key. While the keys of the
+/// current state are printed, the id is followed by `@` and the index at which they were read, because their own
+/// indexes may be from before a restore.
 final class WatchCursor {
     private final Path file;
     private final Key key;
@@ -39,7 +42,8 @@ final class WatchCursor {
     /// @param clusterId the id of the cluster, since indices of another have no meaning here; `-` when the
     ///     server reports none
     /// @param index the unsigned index of the last printed event
-    private record Position(String clusterId, long index) {}
+    /// @param readAt the index at which that event's key was read; 0 for other events
+    private record Position(String clusterId, long index, long readAt) {}
 
     /// Creates a watch from the saved position. Without one, it begins with the next event.
     EventPoller resume(WatchRequest follow, Cluster cluster, Terminal terminal) throws CommandFailure {
@@ -52,30 +56,34 @@ final class WatchCursor {
             // An explicit index wins over the cursor.
             return new EventPoller(cluster, follow, true, terminal);
         }
-        if (saved.isPresent() && !saved.get().clusterId().equals(clusterId)) {
-            terminal.printError("missed: " + file + " is of cluster "
-                    + saved.get().clusterId() + ", this is " + clusterId + "; continuing with the current state");
-            EventPoller anew = new EventPoller(cluster, follow, true, terminal);
-            anew.readCurrentState();
-            return anew;
-        }
         if (saved.isEmpty()) {
-            save(now.index());
+            save(now.index(), 0);
         }
-        long since = saved.map(Position::index).orElse(now.index()) + 1;
-        return new EventPoller(
-                cluster, new WatchRequest(key, follow.recursive(), follow.stream(), since), true, terminal);
+        Position position = saved.orElse(new Position(clusterId, now.index(), 0));
+        var since = new WatchRequest(key, follow.recursive(), follow.stream(), position.index() + 1);
+        EventPoller events = new EventPoller(cluster, since, true, terminal);
+        events.continuesStateOf(position.readAt());
+        if (!position.clusterId().equals(clusterId)) {
+            events.startOver(file + " is of cluster " + position.clusterId() + ", this is " + clusterId);
+        } else if (Long.compareUnsigned(position.index(), now.index()) > 0) {
+            events.startOver(file + " is at index " + Long.toUnsignedString(position.index())
+                    + ", but the cluster only at " + Long.toUnsignedString(now.index()));
+        }
+        return events;
     }
 
     /// Saves the position after this event.
-    void save(Event printed) throws CommandFailure {
-        save(printed.index());
+    void save(KeysResponse printed) throws CommandFailure {
+        Event event = printed.event();
+        boolean amongKeys = event.action() == Action.GET && event.index() != printed.storeIndex();
+        save(event.index(), amongKeys ? printed.storeIndex() : 0);
     }
 
-    private void save(long index) throws CommandFailure {
+    private void save(long index, long readAt) throws CommandFailure {
+        String id = readAt == 0 ? clusterId : clusterId + "@" + Long.toUnsignedString(readAt);
         Path written = file.resolveSibling(file.getFileName() + ".tmp");
         try {
-            Files.writeString(written, clusterId + " " + Long.toUnsignedString(index) + " " + key + "\n");
+            Files.writeString(written, id + " " + Long.toUnsignedString(index) + " " + key + "\n");
             Files.move(written, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, "cannot write the cursor " + Reason.of(file, e));
@@ -94,7 +102,9 @@ final class WatchCursor {
                         ExitCode.BAD_ARGUMENTS,
                         file + " is the cursor of a watch on " + words[2] + "; use another file for " + key + "");
             }
-            return Optional.of(new Position(words[0], Long.parseUnsignedLong(words[1])));
+            String[] id = words[0].split("@", 2);
+            long readAt = id.length == 1 ? 0 : Long.parseUnsignedLong(id[1]);
+            return Optional.of(new Position(id[0], Long.parseUnsignedLong(words[1]), readAt));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (NumberFormatException e) {

@@ -128,6 +128,18 @@ class MemberCommandsTest {
     }
 
     @Test
+    void divergenceIsExitCodeFiveEvenFromHealthyMember() {
+        member.answer("GET /health", 200, "{\"health\":\"true\",\"divergence\":\"member b2\\u001b differs\"}");
+        assertEquals(
+                new CommandLine(
+                        5,
+                        "member beef is healthy: got healthy result from " + member.url()
+                                + "\ndivergence: member b2  differs\ncluster is degraded\n",
+                        ""),
+                etcdctl("cluster-health"));
+    }
+
+    @Test
     void credentialsGoWithEveryRequestAndAreNeverShown() {
         CommandLine get = CommandLine.run(
                 Map.of(), "", List.of("--endpoints", member.url(), "--debug", "-u", "me:secret", "set", "/a", "1"));

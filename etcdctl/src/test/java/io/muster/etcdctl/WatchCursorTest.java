@@ -69,6 +69,15 @@ class WatchCursorTest {
     }
 
     @Test
+    void cursorAheadOfTheClusterStartsOver() throws Exception {
+        Path file = Files.writeString(directory.resolve("cursor"), "- 7777 /a\n");
+        member.keys.set("/a", "1");
+        String missed =
+                "missed: " + file + " is at index 7777, but the cluster only at 1; continuing with the current state\n";
+        assertEquals(new CommandLine(0, "1\n", missed), watch("--cursor-file", file.toString(), "/a"));
+    }
+
+    @Test
     void aFileThatIsNoCursorOfThisKeyIsRefused() throws Exception {
         Path file = Files.writeString(directory.resolve("cursor"), "- 7 /a\n");
         CommandLine other = watch("--cursor-file", file.toString(), "/b");

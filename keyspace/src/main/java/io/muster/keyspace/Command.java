@@ -3,11 +3,13 @@ package io.muster.keyspace;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A command to the store, as the replicated log contains it. A command has a time to live, never a point in
@@ -23,7 +25,15 @@ public sealed interface Command
                 Command.ChangeAccess,
                 Command.ChangeMembers,
                 Command.AsOf,
-                Command.Adopt {
+                Command.Adopt,
+                Command.BumpIndex,
+                Command.SetVersions,
+                Command.SetHistory {
+    /// The cluster version that a member must support to apply this command.
+    default int clusterVersion() {
+        return ClusterRecord.FIRST_VERSION;
+    }
+
     /// Creates a node that must not exist yet (`prevExist=false`).
     record Create(
             Key key, boolean dir, String value, @Nullable Duration ttl) implements KeyCommand {}
@@ -104,4 +114,37 @@ public sealed interface Command
     /// Replaces the members and the state of access control, as another etcd has changed them in its log.
     /// This command takes one index and creates no event.
     record Adopt(ClusterMembers members, Access access) implements Command {}
+
+    /// Records the highest cluster version that each member supports, and raises the cluster version to the
+    /// minimum. This command takes no index and creates no event.
+    ///
+    /// @param supported by member ID, for all members
+    record SetVersions(Map<Long, Integer> supported) implements Command {
+        public SetVersions {
+            supported = ClusterRecord.byId(supported);
+        }
+
+        @Override
+        public int clusterVersion() {
+            return 2;
+        }
+    }
+
+    /// Continues above every index that lost members may have used, and clears the event history. Watches end.
+    record BumpIndex() implements Command {
+        @Override
+        public int clusterVersion() {
+            return 2;
+        }
+    }
+
+    /// Sets the history ID. This command takes no index and creates no event.
+    ///
+    /// @param replace whether to replace an existing ID
+    record SetHistory(long id, boolean replace) implements Command {
+        @Override
+        public int clusterVersion() {
+            return 2;
+        }
+    }
 }

@@ -8,13 +8,19 @@ import io.muster.bench.Image;
 import io.muster.bench.V2Client;
 import io.muster.bench.V2Client.Reply;
 import io.muster.dist.ContainerCluster.Member;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.testing.Eventually;
 import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -113,22 +119,49 @@ class ContainersIT {
     @Test
     void membersAreReplacedOneByOneByThoseOfTheNewImage() {
         String known = cluster.leader().etcdctl("member", "list").output();
-        int written = 0;
+        AtomicInteger written = new AtomicInteger();
 
         for (Member member : cluster.members()) {
-            Member other = otherThan(member);
-            set(other, "/upgraded/" + written, "v" + written);
-            written++;
-            cluster.replace(member, image);
-            set(other, "/upgraded/" + written, "v" + written);
-            written++;
-            cluster.awaitHealthy();
+            V2Client other = otherThan(member).client();
+            AtomicBoolean replacing = new AtomicBoolean(true);
+            Concurrently.run(
+                    () -> {
+                        try {
+                            cluster.replace(member, image);
+                            cluster.awaitHealthy();
+                        } finally {
+                            replacing.set(false);
+                        }
+                    },
+                    () -> {
+                        do {
+                            int i = written.getAndIncrement();
+                            Eventually.await(
+                                    "write " + i, LIMIT, () -> other.set("/upgraded/" + i, "v" + i), Reply::ok);
+                        } while (replacing.get());
+                    });
         }
 
+        Map<String, String> acknowledged = IntStream.range(0, written.get())
+                .boxed()
+                .collect(Collectors.toMap(i -> "/upgraded/" + i, i -> "v" + i));
         for (Member member : cluster.members()) {
-            for (int i = 0; i < written; i++) {
-                assertEquals("v" + i, quorumGet(member, "/upgraded/" + i));
-            }
+            V2Client client = member.client();
+            Eventually.await("the raise on " + member.name(), LIMIT, () -> client.get("/metrics")
+                    .body()
+                    .contains("\nmuster_cluster_version " + ClusterRecord.LATEST_VERSION));
+            Map<String, String> stored = new HashMap<>();
+            Eventually.await(
+                            "the keys on " + member.name(),
+                            LIMIT,
+                            () -> client.get("/v2/keys/upgraded?quorum=true"),
+                            Reply::ok)
+                    .json()
+                    .path("node")
+                    .path("nodes")
+                    .forEach(node -> stored.put(
+                            node.path("key").asText(), node.path("value").asText()));
+            assertEquals(acknowledged, stored, member.name());
         }
         assertEquals(
                 identities(known),

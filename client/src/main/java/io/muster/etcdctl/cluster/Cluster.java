@@ -8,10 +8,12 @@ import io.muster.etcdctl.http.TcpDialer;
 import io.muster.flags.Durations;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -75,16 +77,44 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         return failover.ask(request, request.longPoll() ? Deadline.NONE : deadline(totalTimeout, request));
     }
 
+    /// Like [#ask], without a time limit, for a body of any size. With status 200, the body goes to a stream.
+    ///
+    /// @param target provides an empty stream for each attempt; its own failures must be unchecked, because an
+    ///     `IOException` counts as a failure of the member
+    public HttpResponse download(String path, Supplier<OutputStream> target) throws ClusterUnavailable, CommandFailure {
+        Transport<Endpoint, CommandFailure> transport = new Transport<>() {
+            @Override
+            public HttpResponse send(Endpoint endpoint, HttpRequest request, Deadline deadline)
+                    throws IOException, CommandFailure {
+                return Cluster.this.send(endpoint, request, deadline, target.get());
+            }
+
+            @Override
+            public String serverError(Endpoint endpoint, int status) {
+                return Cluster.this.serverError(endpoint, status);
+            }
+        };
+        List<Endpoint> endpoints = failover.endpoints();
+        return new Failover<>(endpoints, Math.max(0, endpoints.indexOf(failover.preferred())), transport)
+                .ask(HttpRequest.hold(path), Deadline.NONE);
+    }
+
     /// The answer of one member, without following redirects.
     public HttpResponse askOne(Endpoint endpoint, HttpRequest request) throws IOException, CommandFailure {
-        return exchange(endpoint, request, Deadline.in(totalTimeout));
+        return exchange(endpoint, request, Deadline.in(totalTimeout), null);
     }
 
     @Override
     public HttpResponse send(Endpoint endpoint, HttpRequest request, Deadline deadline)
             throws IOException, CommandFailure {
+        return send(endpoint, request, deadline, null);
+    }
+
+    private HttpResponse send(
+            Endpoint endpoint, HttpRequest request, Deadline deadline, @Nullable OutputStream download)
+            throws IOException, CommandFailure {
         try {
-            return follow(endpoint, request, deadline);
+            return follow(endpoint, request, deadline, download);
         } catch (MemberUnreachable e) {
             throw e;
         } catch (IOException e) {
@@ -94,13 +124,14 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     }
 
     // A member of 0.4 redirects a change to the leader, and has not applied it.
-    private HttpResponse follow(Endpoint endpoint, HttpRequest request, Deadline allBefore)
+    private HttpResponse follow(
+            Endpoint endpoint, HttpRequest request, Deadline allBefore, @Nullable OutputStream download)
             throws IOException, CommandFailure {
         Endpoint target = endpoint;
         HttpRequest asked = request;
         for (int i = 0; i <= REDIRECTS_MAX; i++) {
             trace.sending(asked, target);
-            HttpResponse reply = exchange(target, asked, allBefore);
+            HttpResponse reply = exchange(target, asked, allBefore, download);
             String location = reply.header("location");
             if (reply.status() / 100 != 3 || location.isEmpty()) {
                 return reply;
@@ -118,9 +149,13 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         throw new IOException("too many redirects");
     }
 
-    private HttpResponse exchange(Endpoint endpoint, HttpRequest request, Deadline allBefore)
+    private HttpResponse exchange(
+            Endpoint endpoint, HttpRequest request, Deadline allBefore, @Nullable OutputStream download)
             throws IOException, CommandFailure {
         try (HttpExchange exchange = new HttpExchange(dial(endpoint, allBefore))) {
+            if (download != null) {
+                exchange.downloadTo(download);
+            }
             Deadline headBefore = request.longPoll() ? Deadline.NONE : deadline(timeout, request);
             String authorization = credentials == null ? "" : credentials.header();
             byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);

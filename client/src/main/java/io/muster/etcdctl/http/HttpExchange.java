@@ -4,11 +4,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// One HTTP/1.1 request and its response, over a connection of their own.
 ///
@@ -21,10 +23,16 @@ public final class HttpExchange implements AutoCloseable {
     private int position;
     private int limit;
     private Deadline deadline = Deadline.NONE;
+    private @Nullable OutputStream download;
 
     public HttpExchange(Connection connection) throws IOException {
         this.connection = connection;
         this.in = connection.in();
+    }
+
+    /// Sends the body of a response with status 200 to this stream, and leaves it out of the response.
+    public void downloadTo(OutputStream target) {
+        download = target;
     }
 
     /// Sends the request and reads the response.
@@ -44,7 +52,11 @@ public final class HttpExchange implements AutoCloseable {
             headers = readHeaders();
         }
         deadline = allBefore;
-        return new HttpResponse(host, status, headers, readBody(status, headers));
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        if (status != 204 && status != 304) {
+            readBody(headers, status == 200 && download != null ? download : body);
+        }
+        return new HttpResponse(host, status, headers, body.toByteArray());
     }
 
     @Override
@@ -58,7 +70,7 @@ public final class HttpExchange implements AutoCloseable {
         if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {
             throw new IOException("malformed HTTP response \"" + line + "\"");
         }
-        return number(words[1], 10);
+        return (int) number(words[1], 10);
     }
 
     private Map<String, String> readHeaders() throws IOException {
@@ -74,13 +86,9 @@ public final class HttpExchange implements AutoCloseable {
         return headers;
     }
 
-    private byte[] readBody(int status, Map<String, String> headers) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        if (status == 204 || status == 304) {
-            return body.toByteArray();
-        }
+    private void readBody(Map<String, String> headers, OutputStream body) throws IOException {
         if (headers.getOrDefault("transfer-encoding", "").equalsIgnoreCase("chunked")) {
-            for (int size = chunkSize(); size > 0; size = chunkSize()) {
+            for (long size = chunkSize(); size > 0; size = chunkSize()) {
                 readInto(body, size);
                 readLine();
             }
@@ -93,20 +101,19 @@ public final class HttpExchange implements AutoCloseable {
                 position = limit;
             }
         }
-        return body.toByteArray();
     }
 
-    private int chunkSize() throws IOException {
+    private long chunkSize() throws IOException {
         return number(readLine().split(";", 2)[0].strip(), 16);
     }
 
-    private void readInto(ByteArrayOutputStream body, int size) throws IOException {
-        int left = size;
+    private void readInto(OutputStream body, long size) throws IOException {
+        long left = size;
         while (left > 0) {
             if (position == limit && !fill()) {
                 throw new EOFException("unexpected EOF");
             }
-            int taken = Math.min(left, limit - position);
+            int taken = (int) Math.min(left, limit - position);
             body.write(buffer, position, taken);
             position += taken;
             left -= taken;
@@ -135,9 +142,9 @@ public final class HttpExchange implements AutoCloseable {
         return limit > 0;
     }
 
-    private static int number(String text, int radix) throws IOException {
+    private static long number(String text, int radix) throws IOException {
         try {
-            return Integer.parseUnsignedInt(text, radix);
+            return Long.parseUnsignedLong(text, radix);
         } catch (NumberFormatException e) {
             throw new IOException("malformed HTTP response: \"" + text + "\" is no number", e);
         }

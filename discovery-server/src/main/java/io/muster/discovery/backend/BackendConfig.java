@@ -25,7 +25,14 @@ public sealed interface BackendConfig {
     /// @param cluster all the servers
     /// @param listen the addresses for the other servers
     /// @param tls the files for addresses with TLS
-    record Replicated(Path dataDir, MemberInfo self, InitialCluster cluster, List<ServerUrl> listen, TlsSettings tls)
+    /// @param maxClusterVersion the highest cluster version that this server supports
+    record Replicated(
+            Path dataDir,
+            MemberInfo self,
+            InitialCluster cluster,
+            List<ServerUrl> listen,
+            TlsSettings tls,
+            int maxClusterVersion)
             implements BackendConfig {
         public Replicated {
             listen = List.copyOf(listen);

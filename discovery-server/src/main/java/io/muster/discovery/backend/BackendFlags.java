@@ -1,6 +1,7 @@
 package io.muster.discovery.backend;
 
 import io.muster.discovery.flags.FlagReader;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.config.ServerUrl;
@@ -30,6 +31,8 @@ public final class BackendFlags {
     private static final String PEER_TRUSTED_CA_FILE = "--peer-trusted-ca-file";
     private static final String PEER_CLIENT_CERT_AUTH = "--peer-client-cert-auth";
 
+    private static final String MAX_CLUSTER_VERSION = "--max-cluster-version";
+
     // Distinguishes these groups from clusters of etcd at the same addresses.
     private static final String CLUSTER_TOKEN = "muster-discovery";
 
@@ -52,6 +55,8 @@ public final class BackendFlags {
         spec.addOption(FlagReader.option("NAME", "name of this server in --initial-cluster", NAME));
         spec.addOption(FlagReader.option(
                 "URL[,URL]", "URLs to listen on for peer traffic (default this server's peer URL)", LISTEN_PEER_URLS));
+        spec.addOption(FlagReader.option(
+                "N", "hold the replicas' cluster version to allow a rollback (default latest)", MAX_CLUSTER_VERSION));
         spec.addOption(FlagReader.option("FILE", "PEM certificate for https:// peer URLs", PEER_CERT_FILE));
         spec.addOption(FlagReader.option("FILE", "PEM private key for --peer-cert-file", PEER_KEY_FILE));
         spec.addOption(FlagReader.option("FILE", "PEM CA bundle that verifies peers", PEER_TRUSTED_CA_FILE));
@@ -70,6 +75,8 @@ public final class BackendFlags {
                 .toList();
         Path dataDir = Path.of(flags.text(DATA_DIR).orElse("discovery.data"));
         Optional<String> cluster = flags.text(INITIAL_CLUSTER);
+        int maxVersion = (int)
+                Math.min(flags.number(MAX_CLUSTER_VERSION, 0, 0, Integer.MAX_VALUE), ClusterRecord.LATEST_VERSION);
         if (cluster.isEmpty()) {
             flags.text(NAME).ifPresent(name -> flags.fault(NAME + "=" + name + " needs " + INITIAL_CLUSTER));
             // Unused without peers, but a misspelled value is still an error.
@@ -80,7 +87,7 @@ public final class BackendFlags {
         if (!etcd.isEmpty()) {
             flags.fault(ETCD + " and " + INITIAL_CLUSTER + " cannot be combined: tokens have one storage");
         }
-        return replicated(dataDir, cluster.get());
+        return replicated(dataDir, cluster.get(), maxVersion > 0 ? maxVersion : ClusterRecord.LATEST_VERSION);
     }
 
     private TlsSettings peerTls(List<ServerUrl> listen) {
@@ -95,7 +102,7 @@ public final class BackendFlags {
         return new TlsSettings(files.orElse(null), demanding, false);
     }
 
-    private BackendConfig replicated(Path dataDir, String text) {
+    private BackendConfig replicated(Path dataDir, String text, int maxVersion) {
         String name = flags.text(NAME).orElse("");
         try {
             InitialCluster cluster = InitialCluster.parse(text, CLUSTER_TOKEN);
@@ -104,7 +111,7 @@ public final class BackendFlags {
                 String own = String.join(",", self.get().peerUrls());
                 List<ServerUrl> listen =
                         ServerUrl.parseAll(flags.text(LISTEN_PEER_URLS).orElse(own));
-                return new BackendConfig.Replicated(dataDir, self.get(), cluster, listen, peerTls(listen));
+                return new BackendConfig.Replicated(dataDir, self.get(), cluster, listen, peerTls(listen), maxVersion);
             }
             flags.fault(NAME + "=" + name + " is not a server in " + INITIAL_CLUSTER + "=" + text);
         } catch (IllegalArgumentException e) {

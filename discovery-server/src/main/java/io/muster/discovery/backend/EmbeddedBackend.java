@@ -7,6 +7,7 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.MemberIds;
 import io.muster.keyspace.server.bootstrap.Membership;
@@ -16,6 +17,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.CheckSettings;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberSettings;
 import io.muster.keyspace.server.raft.RaftSettings;
@@ -71,7 +73,15 @@ final class EmbeddedBackend implements Backend {
     /// @throws StartFailure when the directory cannot be used, or the member does not start
     static EmbeddedBackend standalone(Path dataDir, MeterRegistry meters) throws StartFailure, InterruptedException {
         long clusterId = MemberIds.cluster(List.of(LONE.id()));
-        Member member = start(dataDir, clusterId, LONE, List.of(LONE), PeerPort.of(List.of(), null), meters);
+        // Later versions only improve replication, and would prevent a rollback.
+        Member member = start(
+                dataDir,
+                clusterId,
+                LONE,
+                List.of(LONE),
+                PeerPort.of(List.of(), null),
+                ClusterRecord.FIRST_VERSION,
+                meters);
         EmbeddedBackend backend = new EmbeddedBackend("data directory \"" + dataDir + "\"", clusterId, true, member);
         try {
             backend.awaitLeadership(dataDir);
@@ -94,6 +104,7 @@ final class EmbeddedBackend implements Backend {
                 replicated.self(),
                 replicated.cluster().members(),
                 ReplicationPort.of(replicated),
+                replicated.maxClusterVersion(),
                 meters);
         String description = "member " + replicated.self().name() + " of "
                 + replicated.cluster().format() + " in \"" + replicated.dataDir() + "\"";
@@ -109,6 +120,7 @@ final class EmbeddedBackend implements Backend {
             MemberInfo self,
             List<MemberInfo> founders,
             PeerPort port,
+            int maxClusterVersion,
             MeterRegistry meters)
             throws StartFailure {
         try {
@@ -120,7 +132,14 @@ final class EmbeddedBackend implements Backend {
                                     founders,
                                     founders.stream().map(MemberInfo::id).toList()),
                             new DataSettings(dataDir, null, Retention.DEFAULT, 0),
-                            new RaftSettings(HEARTBEAT, ELECTION, SNAPSHOT_COUNT, WATCH_HISTORY, false),
+                            new RaftSettings(
+                                    HEARTBEAT,
+                                    ELECTION,
+                                    SNAPSHOT_COUNT,
+                                    WATCH_HISTORY,
+                                    false,
+                                    maxClusterVersion,
+                                    CheckSettings.DEFAULT),
                             port,
                             false,
                             InstantSource.system()),

@@ -13,9 +13,11 @@ import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.log.DirectoryChecksums;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.VersionGuard;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.keyspace.server.webclient.WebClient;
@@ -44,6 +46,11 @@ final class ClusterStart {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
         if (present.isPresent()) {
+            if (config.forceNewCluster()) {
+                NewHistoryCheck.ofForcedStart(present.get(), tls);
+            } else if (DirectoryChecksums.isUnused(config.dataDir())) {
+                NewHistoryCheck.ofRestore(present.get(), tls);
+            }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }
         return config.joining() ? new StartRole.Member(joined(config, tls)) : founded(config, tls);
@@ -89,7 +96,7 @@ final class ClusterStart {
                     case ClusterSource.Discovery _, ClusterSource.Token _ ->
                         throw new StartFailure("discovery URL should not be set when joining existing initial cluster");
                 };
-        RunningCluster running = ask(named, config.name(), tls)
+        RunningCluster running = ask(named, config.name(), tls, true)
                 .orElseThrow(() -> new StartFailure("cannot fetch cluster info from peer urls: could not retrieve"
                         + " cluster information from the given urls; name running members with --initial-cluster"));
         List<MemberInfo> members;
@@ -104,6 +111,11 @@ final class ClusterStart {
         if (running.founders().isEmpty()) {
             throw new StartFailure("incompatible with current running cluster: its members are not Muster servers; a"
                     + " cluster of another etcd cannot be joined");
+        }
+        Optional<String> objection =
+                VersionGuard.objection(running.version(), config.raft().maxClusterVersion());
+        if (objection.isPresent()) {
+            throw new StartFailure("incompatible with current running cluster: " + objection.get());
         }
         MemberInfo self = members.stream()
                 .filter(member -> member.name().equals(config.name()))
@@ -121,7 +133,7 @@ final class ClusterStart {
     private static void refuseIfBootstrapped(ServerConfig config, InitialCluster founders, ClientTls tls)
             throws StartFailure, InterruptedException {
         long self = founders.named(config.name()).orElseThrow().id();
-        boolean bootstrapped = ask(founders, config.name(), tls)
+        boolean bootstrapped = ask(founders, config.name(), tls, false)
                 .flatMap(running -> running.member(self))
                 .filter(known -> !known.clientUrls().isEmpty())
                 .isPresent();
@@ -131,7 +143,7 @@ final class ClusterStart {
         }
     }
 
-    private static Optional<RunningCluster> ask(InitialCluster cluster, String self, ClientTls tls)
+    private static Optional<RunningCluster> ask(InitialCluster cluster, String self, ClientTls tls, boolean joining)
             throws InterruptedException {
         List<String> urls = cluster.members().stream()
                 .filter(member -> !member.name().equals(self))
@@ -139,7 +151,8 @@ final class ClusterStart {
                 .sorted()
                 .toList();
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
-            return RunningCluster.ask(http, urls, LOG::info);
+            // A founder must not wait long for members that have yet to boot.
+            return joining ? RunningCluster.askTwice(http, urls, LOG::info) : RunningCluster.ask(http, urls, LOG::info);
         }
     }
 

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.raft.VersionGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ record DataDirCheck(String action, List<String> warnings) {
             throw RunningServer.bothKinds(dataDir);
         }
         if (member.isPresent()) {
+            VersionGuard.check(member.get(), config.raft(), dataDir);
             ResumedMember.check(config, member.get());
             ResumedMember.warning(config, member.get()).ifPresent(warnings::add);
             if (config.forceNewCluster()) {

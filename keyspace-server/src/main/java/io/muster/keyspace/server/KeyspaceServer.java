@@ -11,6 +11,7 @@ import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
@@ -18,6 +19,7 @@ import io.muster.keyspace.server.process.LeveledLogs;
 import io.muster.keyspace.server.process.LogOutputs;
 import io.muster.keyspace.server.process.OffsetClock;
 import io.muster.keyspace.server.process.ProcessName;
+import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
 import io.muster.keyspace.server.process.SystemdNotice;
@@ -29,6 +31,7 @@ import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
@@ -88,6 +91,7 @@ public final class KeyspaceServer implements RunningServer {
                         membership.self().hexId(),
                         Long.toHexString(membership.clusterId()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        String origin = origin(config);
         Member member = startMember(config, membership, tls, written, meters);
         MachineStart.configure(config.source(), membership, member.keyspace());
         if (config.dialect() == Dialect.V0_4) {
@@ -98,6 +102,7 @@ public final class KeyspaceServer implements RunningServer {
             api = ClientApi.start(
                     sockets.listeners(config.addresses().listenClients(), tls.clients()),
                     member,
+                    origin,
                     config.clients(),
                     OffsetClock.ofProcess(),
                     meters);
@@ -215,6 +220,14 @@ public final class KeyspaceServer implements RunningServer {
             Thread.currentThread().interrupt();
         }
         return 0;
+    }
+
+    private static String origin(ServerConfig config) throws StartFailure {
+        try {
+            return TakenOverDir.source(config.dataDir()).orElse("");
+        } catch (IOException e) {
+            throw new StartFailure("cannot read data directory " + config.dataDir() + ": " + Reason.of(e), e);
+        }
     }
 
     private static Optional<MonitoringPort> startMonitoring(List<ServerUrl> urls, ServerTlsSetup tls, ClientApi api)

@@ -148,8 +148,12 @@ class MetricsTest {
                 etcd_store_watchers gauge
                 etcd_store_writes_failed_total counter
                 etcd_store_writes_total counter
+                muster_cluster_version gauge
+                muster_cluster_version_supported gauge
+                muster_data_confirmed_index gauge
                 muster_disk_free_bytes gauge
                 muster_disk_wait_seconds gauge
+                muster_diverged_members gauge
                 muster_limit gauge
                 muster_limit_refused_total counter
                 muster_limit_used gauge
@@ -188,6 +192,8 @@ class MetricsTest {
         assertTrue(value("muster_disk_free_bytes") > 0);
         assertEquals(0, value("muster_disk_wait_seconds"));
         assertEquals(0, value("muster_writes_refused"));
+        assertEquals(0, value("muster_diverged_members{reason=\"data\"}"));
+        Eventually.await("a comparison", () -> value("muster_data_confirmed_index") > 0);
         assertTrue(value("process_open_fds") > 0);
     }
 

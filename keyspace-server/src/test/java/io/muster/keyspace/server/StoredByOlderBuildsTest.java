@@ -1,12 +1,21 @@
 package io.muster.keyspace.server;
 
 import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.offline.NewCluster;
+import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.testing.Eventually;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Data directories that older builds left, each as it was.
 class StoredByOlderBuildsTest {
@@ -26,6 +35,44 @@ class StoredByOlderBuildsTest {
             assertTrue(answer(servers, place, "/a").contains("\"value\":\"1\""));
             String later = answer(servers, place, "/later");
             assertTrue(later.matches("(?s).*\"ttl\":(3000|29\\d\\d),.*"), later);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OldData.OF_D5BD19F, OldData.OF_94C3118F})
+    void dataBackupAndSnapshotOpenWholeAndSurviveTheRaise(String release) throws Exception {
+        OldData.unpack(release, root);
+        String listing = Files.readString(root.resolve("listing.json"));
+        NewCluster.of("restored", "restored=" + PEER_URL, "token", List.of(PEER_URL))
+                .begin(
+                        root.resolve("restored"),
+                        null,
+                        SnapshotFile.read(Files.readAllBytes(root.resolve("keys.db")))
+                                .image());
+
+        for (String name : List.of("data", "backup", "restored")) {
+            for (int start = 0; start < 2; start++) {
+                try (Servers servers = new Servers(root)) {
+                    Servers.Place place = servers.place(name);
+                    servers.start(place);
+
+                    Eventually.await(
+                            "the raise in " + name,
+                            () -> DataDir.inspect(place.dataDir()).orElseThrow().clusterVersion() == 2);
+                    Eventually.await(
+                            "all keys in " + name,
+                            () -> listing.equals(answer(servers, place, "/app?recursive=true&sorted=true")));
+                    assertTrue(
+                            answer(servers, place, "/app/gone?wait=true&waitIndex=30")
+                                    .contains("\"delete\""),
+                            name);
+                    assertEquals(
+                            200,
+                            servers.get(place.clientUrl() + "/v2/auth/users/alice")
+                                    .statusCode(),
+                            name);
+                }
+            }
         }
     }
 

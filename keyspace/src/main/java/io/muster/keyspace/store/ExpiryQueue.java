@@ -77,8 +77,7 @@ final class ExpiryQueue {
             Instant when = due.when.plus(by);
             Tree node =
                     switch (Lookup.find(moved, due.key)) {
-                        case Lookup.Found(Tree.File file) ->
-                            new Tree.File(file.value(), when, file.modifiedIndex(), file.createdIndex());
+                        case Lookup.Found(Tree.File file) -> file.expiring(when);
                         case Lookup.Found(Tree.Directory directory) -> directory.expiring(when);
                         case Lookup.Missing _, Lookup.Blocked _ -> throw notThere(due.key);
                     };

@@ -16,6 +16,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.AccessDecision;
 import io.muster.keyspace.access.AccessVerdict;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
@@ -38,6 +39,8 @@ public final class Store {
     /// part of the replicated state, so this limit is the same for all members, whatever their heaps.
     public static final long HISTORY_LENGTH_MAX = 16 << 20;
 
+    private static final String RESTORED = "the keyspace was restored from a snapshot";
+
     /// The state for readers, which is replaced as a whole.
     private record State(
             Tree.Directory root,
@@ -52,6 +55,7 @@ public final class Store {
     private ExpiryQueue expiries = new ExpiryQueue();
     private volatile State state =
             new State(Tree.Directory.EMPTY_ROOT, 0, Instant.EPOCH, ClusterMembers.NONE, Access.NONE, Optional.empty());
+    private volatile ClusterRecord cluster = ClusterRecord.INITIAL;
 
     /// @param historySize the number of past indices that a watch can start from
     public Store(int historySize) {
@@ -61,12 +65,15 @@ public final class Store {
     /// Applies an entry and returns the outcomes of its commands, in order. A time stamp older than the
     /// latest one counts as the latest one, unless [Command.SetClock] was applied in between.
     ///
-    /// [Command.Expire], [Command.SetClock], [Command.PublishMember] and [Command.Adopt] have no event of their
-    /// own. Their outcome is a [Action#GET] of the bare root at the present index.
+    /// A command without an event or outcome of its own, such as [Command.Expire], returns a [Action#GET] of the
+    /// bare root at the present index.
     public List<CommandOutcome> apply(Entry entry) {
         Instant time = entry.time().isAfter(state.logTime) ? entry.time() : state.logTime;
         State s = state;
         state = new State(s.root, s.index, time, s.members, s.access, s.nextExpiry);
+        if (cluster.isRestorePending()) {
+            bumpIndex();
+        }
         List<CommandOutcome> outcomes = new ArrayList<>(entry.commands().size());
         for (Command command : entry.commands()) {
             outcomes.add(apply(command, state.logTime));
@@ -126,6 +133,11 @@ public final class Store {
         return state.index;
     }
 
+    /// The current tree.
+    public Tree.Directory root() {
+        return state.root;
+    }
+
     /// The time by the log's clock, as of the last entry; the epoch before the first one.
     public Instant logTime() {
         return state.logTime;
@@ -147,25 +159,31 @@ public final class Store {
         return state.access;
     }
 
+    /// The cluster version and the history ID.
+    public ClusterRecord cluster() {
+        return cluster;
+    }
+
     /// The complete state, for a snapshot.
     public StoreImage image() {
         State s = state;
-        return new StoreImage(s.index, s.logTime, s.root, s.members, hub.slots(), s.access);
+        return new StoreImage(s.index, s.logTime, s.root, s.members, hub.slots(), s.access, cluster);
     }
 
     /// Replaces the state with an image. Watches end, because they have missed events.
     public void restore(StoreImage image) {
+        cluster = image.cluster();
         expiries = ExpiryQueue.of(image.root());
         state = new State(
                 image.root(), image.index(), image.logTime(), image.members(), image.access(), expiries.next());
-        hub.restore(image.history(), image.index(), "the keyspace was restored from a snapshot");
+        hub.restore(image.history(), image.index(), cluster.restoredIndex(), RESTORED);
     }
 
     /// Drops the keys and the history before an image of them is restored, because both together may exceed
     /// the heap. Until then, the tree must not be read. Watches end.
     public void letGo() {
         State s = state;
-        restore(new StoreImage(s.index, s.logTime, Tree.Directory.EMPTY_ROOT, s.members, List.of(), s.access));
+        restore(new StoreImage(s.index, s.logTime, Tree.Directory.EMPTY_ROOT, s.members, List.of(), s.access, cluster));
     }
 
     private CommandOutcome apply(Command command, Instant time) {
@@ -188,7 +206,24 @@ public final class Store {
             case Command.ChangeMembers change -> changeMembers(change);
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
+            case Command.BumpIndex _ -> bumpIndex();
+            case Command.SetVersions set -> settle(cluster.withSupported(set.supported()));
+            case Command.SetHistory set ->
+                settle(set.replace() || cluster.historyId() == 0 ? cluster.withHistory(set.id()) : cluster);
         };
+    }
+
+    private Outcome bumpIndex() {
+        State s = state;
+        long index = RestoredIndex.after(s.index, s.logTime);
+        state = new State(s.root, index, s.logTime, s.members, s.access, s.nextExpiry);
+        hub.restore(List.of(), index, index, RESTORED);
+        return settle(cluster.restoredAt(index));
+    }
+
+    private Outcome settle(ClusterRecord changed) {
+        cluster = changed;
+        return done();
     }
 
     private Outcome settle(Action asked, Change change) {

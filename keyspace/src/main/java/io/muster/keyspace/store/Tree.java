@@ -23,15 +23,39 @@ public sealed interface Tree {
     long createdIndex();
 
     /// A node with a value.
-    record File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex) implements Tree {}
+    ///
+    /// @param checksum of the value, for [TreeDigest]
+    record File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex, int checksum)
+            implements Tree {
+        public File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex) {
+            this(value, expiration, modifiedIndex, createdIndex, TreeDigest.checksum(value));
+        }
+
+        File expiring(Instant when) {
+            return new File(value, when, modifiedIndex, createdIndex, checksum);
+        }
+    }
 
     /// A node with children.
     ///
     /// @param children by last segment, in the order of their UTF-8 bytes
+    /// @param sum of the children's digests, see [TreeDigest]
     record Directory(
-            PSortedMap<String, Tree> children, @Nullable Instant expiration, long modifiedIndex, long createdIndex)
+            PSortedMap<String, Tree> children,
+            @Nullable Instant expiration,
+            long modifiedIndex,
+            long createdIndex,
+            long sum)
             implements Tree {
         static final Directory EMPTY_ROOT = made(0, null);
+
+        public Directory(
+                PSortedMap<String, Tree> children,
+                @Nullable Instant expiration,
+                long modifiedIndex,
+                long createdIndex) {
+            this(children, expiration, modifiedIndex, createdIndex, TreeDigest.sum(children));
+        }
 
         static Directory made(long index, @Nullable Instant expiration) {
             return new Directory(TreePMap.empty(Key.NAME_ORDER), expiration, index, index);
@@ -52,11 +76,19 @@ public sealed interface Tree {
         }
 
         Directory with(String name, Tree child) {
-            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex);
+            int named = TreeDigest.checksum(name);
+            long changed = sumWithout(name, named) + TreeDigest.term(named, child);
+            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex, changed);
         }
 
         Directory without(String name) {
-            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex);
+            long changed = sumWithout(name, TreeDigest.checksum(name));
+            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex, changed);
+        }
+
+        private long sumWithout(String name, int nameChecksum) {
+            Tree child = children.get(name);
+            return child == null ? sum : sum - TreeDigest.term(nameChecksum, child);
         }
 
         /// This directory without a node below it, and without the directories that have nothing else in them.
@@ -77,7 +109,7 @@ public sealed interface Tree {
         }
 
         Directory expiring(@Nullable Instant when) {
-            return new Directory(children, when, modifiedIndex, createdIndex);
+            return new Directory(children, when, modifiedIndex, createdIndex, sum);
         }
     }
 }

@@ -15,6 +15,7 @@ final class WatchHub {
     private final Object lock = new Object();
     private final EventHistory history;
     private final WatchTable live = new WatchTable();
+    private long restoredIndex;
 
     WatchHub(int historySize) {
         history = new EventHistory(historySize);
@@ -26,7 +27,8 @@ final class WatchHub {
             long since = follow.sinceIndex();
             long oldest = history.oldestIndex();
             if (since != 0 && Long.compareUnsigned(since, oldest) < 0) {
-                String cause = "the requested history has been cleared [%d/%d]".formatted(oldest, since);
+                String cause = "the requested history has been cleared [%d/%d]".formatted(oldest, since)
+                        + (since <= restoredIndex ? RestoredIndex.cause(restoredIndex) : "");
                 return new Watch.Refused(new Failure(ErrorCode.EVENT_INDEX_CLEARED, cause, index));
             }
             Event past = since == 0 ? null : history.scan(follow);
@@ -71,8 +73,11 @@ final class WatchHub {
     }
 
     /// Continues from another store's history; what was watched here has missed events, so every watch ends.
-    void restore(List<HistorySlot> slots, long lastIndex, String reason) {
+    ///
+    /// @param restoredIndex as in the cluster record
+    void restore(List<HistorySlot> slots, long lastIndex, long restoredIndex, String reason) {
         synchronized (lock) {
+            this.restoredIndex = restoredIndex;
             history.restore(slots, lastIndex);
         }
         endAll(reason);

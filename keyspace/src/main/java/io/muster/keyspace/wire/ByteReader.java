@@ -23,6 +23,7 @@ final class ByteReader {
 
     // The number of bytes before those in `bytes`.
     private long before;
+    private boolean dropsValues;
 
     /// @param what the name of the data, for messages
     ByteReader(String what, byte[] bytes) {
@@ -95,6 +96,18 @@ final class ByteReader {
         return text;
     }
 
+    /// Makes [#value] return empty strings.
+    ByteReader withoutValues() {
+        dropsValues = true;
+        return this;
+    }
+
+    /// The value of a key.
+    String value() {
+        String value = string();
+        return dropsValues ? "" : value;
+    }
+
     Instant instant() {
         long seconds = signed();
         long nanos = number();
@@ -140,7 +153,7 @@ final class ByteReader {
     /// The number of the following items or bytes.
     int size() {
         long size = number();
-        if (size < 0 || size > left()) {
+        if (size < 0 || size > Math.min(left(), Integer.MAX_VALUE)) {
             throw malformed("has a size beyond its end");
         }
         return (int) size;

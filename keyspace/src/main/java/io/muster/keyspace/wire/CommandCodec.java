@@ -23,6 +23,9 @@ final class CommandCodec {
     private static final int SET_CLOCK = 12;
     private static final int AS_OF = 13;
     private static final int ADOPT = 14;
+    private static final int SET_VERSIONS = 15;
+    private static final int SET_HISTORY = 16;
+    private static final int BUMP_INDEX = 17;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -63,6 +66,9 @@ final class CommandCodec {
                 MemberCodec.writeAll(out.octet(ADOPT), c.members());
                 AccessCodec.write(out, c.access());
             }
+            case Command.BumpIndex _ -> out.octet(BUMP_INDEX);
+            case Command.SetVersions c -> ClusterCodec.writeVersions(out.octet(SET_VERSIONS), c.supported());
+            case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
         }
     }
 
@@ -87,6 +93,9 @@ final class CommandCodec {
             case SET_CLOCK -> new Command.SetClock(time(in));
             case AS_OF -> new Command.AsOf(in.instant(), dated(in));
             case ADOPT -> new Command.Adopt(MemberCodec.readAll(in), AccessCodec.read(in));
+            case BUMP_INDEX -> new Command.BumpIndex();
+            case SET_VERSIONS -> new Command.SetVersions(ClusterCodec.readVersions(in));
+            case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());
             default -> throw in.malformed("has a command of unknown kind " + kind);
         };
     }

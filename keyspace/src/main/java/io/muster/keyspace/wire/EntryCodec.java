@@ -1,6 +1,7 @@
 package io.muster.keyspace.wire;
 
 import io.muster.keyspace.Command;
+import io.muster.keyspace.membership.ClusterRecord;
 import java.util.List;
 
 /// The encoding of a batch of commands, in the log and on its way to the leader.
@@ -15,6 +16,11 @@ public final class EntryCodec {
     /// The first format with [Command.AsOf] and [Command.Adopt]. Only entries that were taken over from another
     /// etcd use it.
     private static final int TAKEN_OVER = 3;
+
+    /// The formats of entries with a command that needs cluster version 2, without and with [Command.SetClock].
+    private static final int CLUSTER_2 = 4;
+
+    private static final int CLUSTER_2_WITH_CLOCK = 5;
 
     private EntryCodec() {}
 
@@ -39,7 +45,7 @@ public final class EntryCodec {
     /// @throws MalformedBytesException when the bytes are not a batch
     public static List<Command> decodeBatch(byte[] bytes, int start) {
         var in = new ByteReader("batch of commands", bytes, start);
-        in.version(VERSION, TAKEN_OVER);
+        in.version(VERSION, CLUSTER_2_WITH_CLOCK);
         List<Command> commands = List.copyOf(in.list(CommandCodec::read));
         in.end();
         return commands;
@@ -47,17 +53,22 @@ public final class EntryCodec {
 
     /// Whether a batch with this first byte contains a [Command.SetClock].
     public static boolean setsClock(byte first) {
-        return first == WITH_CLOCK;
+        return first == WITH_CLOCK || first == CLUSTER_2_WITH_CLOCK;
     }
 
     private static int version(List<Command> commands) {
-        int version = VERSION;
+        boolean clock = false;
+        boolean raised = false;
         for (Command command : commands) {
             if (command instanceof Command.AsOf || command instanceof Command.Adopt) {
                 return TAKEN_OVER;
             }
-            version = command instanceof Command.SetClock ? WITH_CLOCK : version;
+            clock |= command instanceof Command.SetClock;
+            raised |= command.clusterVersion() > ClusterRecord.FIRST_VERSION;
         }
-        return version;
+        if (raised) {
+            return clock ? CLUSTER_2_WITH_CLOCK : CLUSTER_2;
+        }
+        return clock ? WITH_CLOCK : VERSION;
     }
 }

@@ -1,5 +1,7 @@
 package io.muster.keyspace.wire;
 
+import java.util.Optional;
+
 /// The body of `/health`.
 public final class HealthJson {
     private HealthJson() {}
@@ -11,5 +13,12 @@ public final class HealthJson {
         return Json.stringMember("health", body, "health")
                 .orElseThrow(() -> new MalformedBytesException("health is missing"))
                 .equals("true");
+    }
+
+    /// The member's description of diverged members; empty when it knows none.
+    ///
+    /// @throws MalformedBytesException when the body is not a JSON object
+    public static Optional<String> divergence(byte[] body) {
+        return Json.stringMember("health", body, "divergence");
     }
 }

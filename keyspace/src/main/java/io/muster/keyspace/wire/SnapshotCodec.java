@@ -2,6 +2,7 @@ package io.muster.keyspace.wire;
 
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.Store;
@@ -21,29 +22,21 @@ public final class SnapshotCodec {
     private static final int WITHOUT_ACCESS = 1;
     private static final int WITHOUT_REMOVED = 2;
 
-    /// The version that this build writes.
+    /// The format that this build writes until the cluster version is raised.
     public static final int VERSION = 3;
+
+    /// The format of cluster version 2, which starts with the [ClusterRecord].
+    private static final int WITH_CLUSTER = 4;
 
     private static final int PIECE = 1 << 16;
 
     private SnapshotCodec() {}
 
     /// Writes a store. May be called on any thread.
-    ///
-    /// @return a checksum of everything but the history, whose length may differ between members; equal for
-    ///     members that applied the same log and write the same [#VERSION]
-    public static int encode(StoreImage image, ByteSink to) {
-        var summed = new SummedSink(to);
-        var out = new ByteWriter(PIECE, summed);
-        writeUntilHistory(out, image);
-        out.drainTo(summed);
-        summed.setCounting(false);
-        writeHistory(out, image);
-        out.drainTo(summed);
-        summed.setCounting(true);
-        writeAfterHistory(out, image);
-        out.drainTo(summed);
-        return summed.sum();
+    public static void encode(StoreImage image, ByteSink to) {
+        var out = new ByteWriter(PIECE, to);
+        write(out, image);
+        out.drainTo(to);
     }
 
     /// Reads the bytes of [#encode(StoreImage, ByteSink)], or a format of earlier builds.
@@ -61,23 +54,23 @@ public final class SnapshotCodec {
         return read(new ByteReader("snapshot", bytes));
     }
 
-    private static void writeUntilHistory(ByteWriter out, StoreImage image) {
-        out.octet(VERSION).number(image.index()).instant(image.logTime());
+    private static void write(ByteWriter out, StoreImage image) {
+        if (image.cluster().equals(ClusterRecord.INITIAL)) {
+            out.octet(VERSION);
+        } else {
+            ClusterCodec.write(out.octet(WITH_CLUSTER), image.cluster());
+        }
+        out.number(image.index()).instant(image.logTime());
         TreeCodec.write(out, image.root());
         out.list(List.copyOf(image.members().present().values()), MemberCodec::write);
-    }
-
-    private static void writeHistory(ByteWriter out, StoreImage image) {
         out.list(image.history(), EventCodec::writeSlot);
-    }
-
-    private static void writeAfterHistory(ByteWriter out, StoreImage image) {
         AccessCodec.write(out, image.access());
         out.list(List.copyOf(image.members().removed()), ByteWriter::number);
     }
 
-    private static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, VERSION);
+    static StoreImage read(ByteReader in) {
+        int version = in.version(WITHOUT_ACCESS, WITH_CLUSTER);
+        ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
         Tree.Directory root = TreeCodec.read(in);
@@ -85,7 +78,7 @@ public final class SnapshotCodec {
         List<HistorySlot> history = readHistory(in);
         Access access = version == WITHOUT_ACCESS ? Access.NONE : AccessCodec.read(in);
         List<Long> removed = version <= WITHOUT_REMOVED ? List.of() : in.list(ByteReader::number);
-        var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access);
+        var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();
         if (image.index() < 0 || !isHistoryOf(image)) {
             throw in.malformed("has a history that does not end at its index");

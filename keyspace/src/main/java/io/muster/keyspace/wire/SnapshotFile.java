@@ -5,14 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
 /// format, the bytes of [SnapshotCodec], and the SHA-256 of everything before. So a truncated file is
-/// detected.
+/// detected. Format 2 has a text before the store, which describes the etcd that the data comes from.
 public final class SnapshotFile {
     private static final byte[] BEGINNING = "MUSTSNP1".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] WITH_ORIGIN = "MUSTSNP2".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST = 32;
+    private static final int PIECE = 1 << 16;
 
     private SnapshotFile() {}
 
@@ -20,16 +21,25 @@ public final class SnapshotFile {
     ///
     /// @param hash the first four bytes of the checksum
     /// @param keys the number of keys, including directories and hidden ones
-    public record Content(StoreImage image, int hash, long keys) {}
+    /// @param origin describes the etcd that the data comes from; empty when the file names none
+    public record Content(StoreImage image, int hash, long keys, String origin) {}
 
     /// Writes a file to `to`. The bytes of its store come from `state`.
     public static void write(State state, ByteSink to) {
+        write("", state, to);
+    }
+
+    /// The same with an origin. Unless that is empty, builds of cluster version 1 cannot read the file.
+    public static void write(String origin, State state, ByteSink to) {
         MessageDigest digest = digest();
         ByteSink counted = (bytes, offset, count) -> {
             digest.update(bytes, offset, count);
             to.take(bytes, offset, count);
         };
-        counted.take(BEGINNING, 0, BEGINNING.length);
+        counted.take(origin.isEmpty() ? BEGINNING : WITH_ORIGIN, 0, BEGINNING.length);
+        if (!origin.isEmpty()) {
+            new ByteWriter(128).string(origin).drainTo(counted);
+        }
         state.writeTo(counted);
         to.take(digest.digest(), 0, DIGEST);
     }
@@ -40,22 +50,96 @@ public final class SnapshotFile {
         void writeTo(ByteSink to);
     }
 
+    /// The bytes of a file, which may be larger than an array or the heap.
+    public interface Bytes {
+        long length();
+
+        /// Like [ByteSource#give], from `position` on. Nothing beyond the length is asked for.
+        int read(long position, byte[] into, int offset, int room);
+    }
+
+    private record InArray(ByteBuffer bytes) implements Bytes {
+        @Override
+        public long length() {
+            return bytes.limit();
+        }
+
+        @Override
+        public int read(long position, byte[] into, int offset, int room) {
+            bytes.get((int) position, into, offset, room);
+            return room;
+        }
+    }
+
+    /// Like [#read(Bytes)], for a file in memory.
+    public static Content read(byte[] file) {
+        return read(new InArray(ByteBuffer.wrap(file)));
+    }
+
     /// Reads a whole file.
     ///
     /// @throws MalformedBytesException naming the fault of the file
-    public static Content read(byte[] file) {
-        int end = file.length - DIGEST;
-        if (end < BEGINNING.length || !Arrays.equals(file, 0, BEGINNING.length, BEGINNING, 0, BEGINNING.length)) {
+    public static Content read(Bytes file) {
+        return read(file, true);
+    }
+
+    /// Like [#read(Bytes)], but the values in the tree are empty, so they need no memory.
+    public static Content readWithoutValues(Bytes file) {
+        return read(file, false);
+    }
+
+    private static Content read(Bytes file, boolean withValues) {
+        int hash = check(file);
+        long end = file.length() - DIGEST;
+        ByteReader in = new ByteReader("snapshot", part(file, BEGINNING.length, end), end - BEGINNING.length);
+        String origin = hasAt(file, 0, WITH_ORIGIN) ? in.string() : "";
+        StoreImage image = SnapshotCodec.read(withValues ? in : in.withoutValues());
+        return new Content(image, hash, image.root().size(), origin);
+    }
+
+    /// Verifies the checksum of a file.
+    ///
+    /// @return see [Content#hash]
+    /// @throws MalformedBytesException naming the fault of the file
+    public static int check(Bytes file) {
+        long end = file.length() - DIGEST;
+        if (end < BEGINNING.length || !(hasAt(file, 0, BEGINNING) || hasAt(file, 0, WITH_ORIGIN))) {
             throw new MalformedBytesException("is not a snapshot of a Muster keyspace");
         }
         MessageDigest digest = digest();
-        digest.update(file, 0, end);
+        copy(part(file, 0, end), digest::update);
         byte[] sum = digest.digest();
-        if (!Arrays.equals(sum, 0, DIGEST, file, end, file.length)) {
+        if (!hasAt(file, end, sum)) {
             throw new MalformedBytesException("is damaged or cut short: its checksum does not fit");
         }
-        StoreImage image = SnapshotCodec.decode(Arrays.copyOfRange(file, BEGINNING.length, end));
-        return new Content(image, ByteBuffer.wrap(sum).getInt(), image.root().size());
+        return ByteBuffer.wrap(sum).getInt();
+    }
+
+    private static boolean hasAt(Bytes file, long position, byte[] expected) {
+        ByteBuffer found = ByteBuffer.allocate(expected.length);
+        copy(part(file, position, position + expected.length), found::put);
+        return found.flip().equals(ByteBuffer.wrap(expected));
+    }
+
+    private static void copy(ByteSource from, ByteSink to) {
+        byte[] piece = new byte[PIECE];
+        for (int count = from.give(piece, 0, PIECE); count > 0; count = from.give(piece, 0, PIECE)) {
+            to.take(piece, 0, count);
+        }
+    }
+
+    private static ByteSource part(Bytes file, long start, long end) {
+        return new ByteSource() {
+            private long position = start;
+
+            @Override
+            public int give(byte[] into, int offset, int room) {
+                int count =
+                        position == end ? 0 : file.read(position, into, offset, (int) Math.min(room, end - position));
+                position += Math.max(0, count);
+                return count;
+            }
+        };
     }
 
     private static MessageDigest digest() {

@@ -59,7 +59,7 @@ final class TreeCodec {
                 case FILE -> {
                     String name = name(in);
                     Opened times = Opened.read(in, name);
-                    open.element().children.put(name, times.file(in.string()));
+                    open.element().children.put(name, times.file(in.value()));
                 }
                 case DIRECTORY -> open.push(Opened.read(in, name(in)));
                 case END -> {

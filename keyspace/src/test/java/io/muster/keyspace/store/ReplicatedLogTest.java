@@ -2,10 +2,12 @@ package io.muster.keyspace.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.wire.EntryCodec;
 import io.muster.keyspace.wire.SnapshotCodec;
+import io.muster.keyspace.wire.StoreDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +53,8 @@ class ReplicatedLogTest {
             member.catchUp(log, log.size());
             assertArrayEquals(expected, StoreImages.encode(member.store.image()));
             assertEquals(leader.nextExpiry(), member.store.nextExpiry());
+            assertEquals(new StoreDigest(leader).compute(), new StoreDigest(member.store).compute());
+            assertFalse(TreeDigest.isDamaged(member.store.root(), () -> false));
         }
     }
 

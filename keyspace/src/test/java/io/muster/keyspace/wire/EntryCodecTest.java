@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,6 +43,9 @@ class EntryCodecTest {
             new Command.ChangeAccess(new AccessChange.Enable()),
             new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true),
             new Command.AsOf(Instant.parse("1969-12-31T23:59:59.999999999Z"), new Command.Delete(KEY, true, false)),
+            new Command.SetVersions(Map.of(-1L, 2, 7L, 3)),
+            new Command.SetHistory(-5, true),
+            new Command.BumpIndex(),
             new Command.Adopt(
                     ClusterMembers.of(
                             List.of(new MemberInfo(-2, "m", List.of("http://a:2380"), List.of())), List.of(-5L)),
@@ -103,6 +107,11 @@ class EntryCodecTest {
         var asOf = new Command.AsOf(Instant.ofEpochSecond(2, 6), new Command.Expire());
         var adopt = new Command.Adopt(ClusterMembers.of(List.of(), List.of(7L)), Access.NONE);
         assertEquals("0302" + "0d040608" + "0e000107000000", hex(asOf, adopt));
+        var versions = new Command.SetVersions(Map.of(8L, 3, 7L, 2));
+        assertEquals("0401" + "0f0207020803", hex(versions));
+        assertEquals(
+                "0502" + "0f0207020803" + "0c0406", hex(versions, new Command.SetClock(Instant.ofEpochSecond(2, 6))));
+        assertTrue(EntryCodec.setsClock((byte) 5));
     }
 
     private static String hex(Command... commands) {
@@ -123,7 +132,7 @@ class EntryCodecTest {
     @Test
     void anotherFormatIsNamed() {
         var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}, 0));
-        assertEquals("batch of commands has format 9, this build reads 3: use the build that wrote it", e.getMessage());
+        assertEquals("batch of commands has format 9, this build reads 5: use the build that wrote it", e.getMessage());
     }
 
     @Test

@@ -53,15 +53,11 @@ final class AcknowledgedCheck {
                 .sorted(Comparator.comparingLong(Operation::invoked))
                 .toList()) {
             while (!byReturn.isEmpty() && byReturn.getFirst().returned() < write.invoked()) {
-                highest = Math.max(highest, index(byReturn.removeFirst()));
+                highest = Math.max(highest, byReturn.removeFirst().index());
             }
-            if (index(write) <= highest) {
+            if (write.index() <= highest) {
                 violations.add("index " + highest + " had been reported before this was sent: " + write);
             }
         }
-    }
-
-    private static long index(Operation write) {
-        return write.effect() instanceof Effect.Known known ? known.index() : 0;
     }
 }

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -23,6 +23,7 @@ final class ChaosCluster implements AutoCloseable {
     private final ExpectedFailures expectedFailures = new ExpectedFailures();
     private final WrongClocks clocks = new WrongClocks();
     private final List<ChaosMember> members = new ArrayList<>();
+    private final List<HistoryListener> listeners = new ArrayList<>();
     private boolean closed;
 
     private ChaosCluster(Path directory, Network network) {
@@ -35,9 +36,7 @@ final class ChaosCluster implements AutoCloseable {
     /// @param directory for data and logs; [#close] deletes it
     static ChaosCluster build(Path directory, Network network, int size) {
         ChaosCluster cluster = new ChaosCluster(directory, network);
-        String founders = IntStream.range(0, size)
-                .mapToObj(i -> ChaosMember.name(i) + "=" + network.advertisedPeerUrl(i))
-                .collect(Collectors.joining(","));
+        String founders = initialCluster(network, IntStream.range(0, size));
         for (int i = 0; i < size; i++) {
             Path own = directory.resolve(ChaosMember.name(i));
             cluster.members.add(new ChaosMember(i, own, network, founders));
@@ -46,14 +45,66 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     /// Starts every member, and waits until all are healthy.
-    void start() throws Exception {
+    void start() {
         members.forEach(ChaosMember::start);
+        beginHistory();
+        // Restores and bootstraps use these IDs again.
+        members.forEach(member -> network.know(Map.of(Long.parseUnsignedLong(member.id(), 16), member.number())));
+    }
+
+    /// Limits all members but one to cluster version 1, from their next start. That keeps the version even while
+    /// one of them is replaced.
+    void mixVersions(int pick) {
+        others(member(pick)).forEach(member -> member.limitVersion(true));
+    }
+
+    void listen(HistoryListener listener) {
+        listeners.add(listener);
+    }
+
+    /// Kills the running members, whose history will not continue.
+    void endHistory() {
+        kill(running());
+        listeners.forEach(HistoryListener::ended);
+    }
+
+    /// Waits until the members serve a history that began without data.
+    void beginHistory() {
         awaitHealthy();
-        Map<Long, Integer> numbers = new HashMap<>();
-        for (ChaosMember member : members) {
-            numbers.put(Long.parseUnsignedLong(member.id(), 16), member.number());
+        announceHistory(Optional.empty());
+    }
+
+    /// Waits until the running members serve a history that began with data of the previous one.
+    void continueHistory(Inheritance inheritance) {
+        announceHistory(Optional.of(inheritance));
+    }
+
+    private void announceHistory(Optional<Inheritance> inheritance) {
+        for (ChaosMember member : running()) {
+            member.awaitIndex(0);
+            member.awaitPublished();
         }
-        network.know(numbers);
+        listeners.forEach(listener -> listener.begun(inheritance));
+    }
+
+    /// The value of `--initial-cluster` for these members.
+    String initialCluster(List<ChaosMember> listed) {
+        return initialCluster(network, listed.stream().mapToInt(ChaosMember::number));
+    }
+
+    private static String initialCluster(Network network, IntStream numbers) {
+        return numbers.mapToObj(i -> ChaosMember.name(i) + "=" + network.advertisedPeerUrl(i))
+                .collect(Collectors.joining(","));
+    }
+
+    /// The directory of the run.
+    Path directory() {
+        return directory;
+    }
+
+    /// The members whose processes are alive.
+    List<ChaosMember> running() {
+        return members.stream().filter(ChaosMember::runs).toList();
     }
 
     String describe() {
@@ -145,10 +196,17 @@ final class ChaosCluster implements AutoCloseable {
 
     /// Kills all members with SIGKILL, as simultaneously as possible.
     void killAll() {
-        List<String> command = new ArrayList<>(List.of("kill", "-KILL"));
-        members.forEach(member -> command.add(Long.toString(member.running().pid())));
-        SystemCommand.run(command);
-        members.forEach(member -> member.running().kill());
+        kill(members);
+    }
+
+    /// Kills these members with SIGKILL, as simultaneously as possible.
+    void kill(List<ChaosMember> victims) {
+        if (!victims.isEmpty()) {
+            List<String> command = new ArrayList<>(List.of("kill", "-KILL"));
+            victims.forEach(member -> command.add(Long.toString(member.running().pid())));
+            SystemCommand.run(command);
+            victims.forEach(member -> member.running().kill());
+        }
     }
 
     /// Undoes every fault: it resumes paused members, and restarts stopped ones.

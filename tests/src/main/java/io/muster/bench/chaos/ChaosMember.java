@@ -35,7 +35,10 @@ final class ChaosMember implements AutoCloseable {
     private final List<Integer> ends = new ArrayList<>();
     private @Nullable MemberProcess process;
     private volatile int starts;
+    private String initialCluster;
     private boolean joined;
+    private boolean versionLimited;
+    private int outputBeforeStart;
     private boolean closed;
 
     /// @param directory its own directory
@@ -46,6 +49,7 @@ final class ChaosMember implements AutoCloseable {
         this.network = network;
         this.volume = Volume.open(directory.resolve("volume"));
         this.founders = founders;
+        this.initialCluster = founders;
         this.client = new V2Client(network.clientUrl(number));
     }
 
@@ -100,15 +104,74 @@ final class ChaosMember implements AutoCloseable {
         return "";
     }
 
+    /// Waits until a quorum read shows at least this index, and returns the index.
+    long awaitIndex(long least) {
+        return Eventually.await(
+                "a quorum read at " + name() + " with index " + least,
+                ChaosCluster.RECOVERY_LIMIT,
+                () -> {
+                    running().requireAlive();
+                    V2Client.Reply absent = client.get("/v2/keys/absent?quorum=true");
+                    return absent.status() == 404 ? absent.json().path("index").asLong(-1) : -1;
+                },
+                index -> index >= least);
+    }
+
+    /// Waits until it has published its client URL, which takes an index.
+    void awaitPublished() {
+        Eventually.await(name() + " to publish itself", ChaosCluster.RECOVERY_LIMIT, () -> {
+            running().requireAlive();
+            return client.get("/v2/members").body().contains('"' + client.base() + '"');
+        });
+    }
+
+    /// The cluster version that it has applied.
+    int clusterVersion() {
+        return Eventually.await(
+                "the cluster version of " + name(),
+                ChaosCluster.RECOVERY_LIMIT,
+                () -> client.get("/metrics")
+                        .body()
+                        .lines()
+                        .filter(line -> line.startsWith("muster_cluster_version "))
+                        .map(line -> (int) Double.parseDouble(line.substring(line.indexOf(' '))))
+                        .findFirst()
+                        .orElse(0),
+                version -> version > 0);
+    }
+
+    /// Sets whether it starts with `--max-cluster-version=1`.
+    void limitVersion(boolean limited) {
+        versionLimited = limited;
+    }
+
+    boolean hasVersionLimit() {
+        return versionLimited;
+    }
+
     /// Starts a new member without data in its place, which joins the running cluster.
-    void startAnew() {
+    ///
+    /// @param members the value of `--initial-cluster`
+    void join(String members) {
+        startEmpty(members, true);
+    }
+
+    /// Starts it without data, with the flags of its first start.
+    void bootstrap() {
+        startEmpty(founders, false);
+    }
+
+    private void startEmpty(String members, boolean joining) {
         Directories.delete(volume.dataDir());
-        joined = true;
+        initialCluster = members;
+        joined = joining;
         start();
     }
 
     /// Starts the member, new or with its data.
-    synchronized void start() {
+    ///
+    /// @param flags further flags for this start only
+    synchronized void start(String... flags) {
         if (closed) {
             throw new IllegalStateException("the run is over");
         }
@@ -121,10 +184,15 @@ final class ChaosMember implements AutoCloseable {
                 "--advertise-client-urls=" + network.clientUrl(number),
                 "--listen-peer-urls=" + network.listenPeerUrl(number),
                 "--initial-advertise-peer-urls=" + network.advertisedPeerUrl(number),
-                "--initial-cluster=" + founders,
+                "--initial-cluster=" + initialCluster,
                 "--initial-cluster-state=" + (joined ? "existing" : "new"),
                 "--snapshot-count=" + SNAPSHOT_ENTRIES));
+        if (versionLimited) {
+            command.add("--max-cluster-version=1");
+        }
+        command.addAll(List.of(flags));
         noteEnd();
+        outputBeforeStart = starts == 0 ? 0 : output().length();
         starts++;
         process = new MemberProcess(ServerProcess.start(
                 name(), directory, Map.of("MUSTER_JAVA_OPTS", JVM_OPTIONS + clockOffset()), command));
@@ -151,12 +219,13 @@ final class ChaosMember implements AutoCloseable {
     ///
     /// @param suffix `.snap`, or `.tmp` for snapshots that it is writing or receiving
     /// @return whether it has them
-    boolean awaitsSnapshots(int count, String suffix, Duration limit) {
+    boolean awaitsSnapshots(int count, String suffix, long leastBytes, Duration limit) {
         Path folder = volume.dataDir().resolve("member/snap");
         try {
             Eventually.await("snapshots of " + name(), limit, () -> {
                 try (Stream<Path> files = Files.list(folder)) {
-                    return files.filter(file -> file.toString().endsWith(suffix))
+                    return files.filter(file -> file.toString().endsWith(suffix)
+                                            && file.toFile().length() >= leastBytes)
                                     .count()
                             >= count;
                 }
@@ -229,6 +298,11 @@ final class ChaosMember implements AutoCloseable {
     /// The file with all its output.
     Path log() {
         return directory.resolve(name() + ".log");
+    }
+
+    /// The output of its latest process.
+    String outputSinceStart() {
+        return output().substring(outputBeforeStart);
     }
 
     /// Its output so far.

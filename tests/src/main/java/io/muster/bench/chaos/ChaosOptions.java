@@ -38,7 +38,8 @@ record ChaosOptions(
 
     /// Whether the run includes a fault.
     boolean wants(Fault fault) {
-        return only.isEmpty() || only.contains(fault.name());
+        Fault kind = fault instanceof HistoryFault.Bootstrap ? new OperatorFault.MixedVersions() : fault;
+        return only.isEmpty() || only.contains(kind.name());
     }
 
     boolean plants(PlantedBug bug) {

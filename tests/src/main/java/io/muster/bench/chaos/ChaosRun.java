@@ -8,85 +8,101 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 
 /// One run in a prepared cluster: load, watches, a series of faults, and the final checks.
-final class ChaosRun {
+final class ChaosRun implements HistoryListener {
     // The leader checks for expired keys twice a second. The rest of the limit is for busy machines.
     private static final Duration EXPIRY_LIMIT = Duration.ofSeconds(10);
 
     private final PrintStream out;
     private final ChaosOptions options;
     private final ChaosCluster cluster;
-    private final Evidence evidence;
+    private final Violations violations = new Violations();
+    private final OperationCounts counts = new OperationCounts();
+    private final List<Epoch> epochs = new ArrayList<>();
     private final LogInspection inspection;
-    private final SnapshotCheck snapshots;
     private final FaultRounds faults;
 
     ChaosRun(PrintStream out, ChaosOptions options, ChaosCluster cluster) {
         this.out = out;
         this.options = options;
         this.cluster = cluster;
-        this.evidence = Evidence.begin(cluster.clocks());
-        this.inspection = new LogInspection(cluster, evidence.violations());
-        this.snapshots = new SnapshotCheck(cluster.size(), evidence.violations());
-        this.faults = new FaultRounds(out, options, cluster, evidence.counts(), inspection);
+        this.inspection = new LogInspection(cluster, violations);
+        this.faults = new FaultRounds(out, options, cluster, counts, inspection);
     }
 
     /// Runs to the end, and prints the report.
     ///
     /// @return the exit code
     int toItsEnd() throws Exception {
-        cluster.start();
-        faults.announce();
-        List<MemberWatch> watching = new ArrayList<>();
-        try (SnapshotWatch _ = SnapshotWatch.start(cluster, snapshots, options.plants(PlantedBug.SNAPSHOT_BYTE))) {
-            for (ChaosMember member : cluster.members()) {
-                boolean silent = options.plants(PlantedBug.SILENT_WATCH) && member.number() == 0;
-                watching.add(MemberWatch.start(member, silent ? "/elsewhere" : Load.FOLDER, evidence));
-            }
-            long index = underLoad();
-            watching.forEach(watch -> watch.awaitIndex(index));
+        cluster.listen(this);
+        faults.startCluster();
+        try {
+            // New and returning members may then need a snapshot.
+            Eventually.await(
+                    "the first snapshots",
+                    ChaosCluster.RECOVERY_LIMIT,
+                    () -> epochs.getLast().comparedSnapshots() > 0);
+            faults.bring(this::check);
+            Epoch last = epochs.getLast();
+            last.stopClients();
+            last.evidence().lifetimes().checkExpired(expiring(), ExpiringKeys.SHORT_MAX, EXPIRY_LIMIT);
+            last.awaitWatches(FinalAgreement.reach(cluster, last.evidence().history()));
         } catch (IllegalStateException e) {
-            evidence.violations().add("the group does not recover: " + e.getMessage());
+            violations.add("the group does not recover: " + e.getMessage());
         } finally {
-            watching.forEach(MemberWatch::close);
+            epochs.getLast().close();
             inspection.after("the end");
         }
-        EvidenceChecks checks = EvidenceChecks.of(evidence);
-        checks.print(out);
+        return report();
+    }
+
+    @Override
+    public void ended() {
+        epochs.getLast().close();
+        inspection.endHistory();
+    }
+
+    @Override
+    public void begun(Optional<Inheritance> inheritance) {
+        Evidence next = Evidence.begin(epochs.size(), violations, counts, cluster.clocks());
+        long index = cluster.running().getFirst().awaitIndex(0);
+        inheritance.ifPresent(state -> {
+            Evidence previous = epochs.getLast().evidence();
+            previous.lifetimes().checkExpired(expiring(), Duration.ZERO, EXPIRY_LIMIT);
+            state.transfer(FinalAgreement.nodes(cluster), index, previous, next.history());
+        });
+        epochs.add(new Epoch(cluster, options, next, index));
+    }
+
+    private int report() {
+        List<Evidence> histories = epochs.stream().map(Epoch::evidence).toList();
+        long unseen = 0;
+        for (Evidence evidence : histories) {
+            EvidenceChecks checks = EvidenceChecks.of(evidence);
+            out.println("history " + (evidence.number() + 1) + " of " + histories.size() + ":");
+            checks.print(out);
+            unseen += checks.unseen();
+        }
+        long snapshots = epochs.stream().mapToLong(Epoch::comparedSnapshots).sum();
         out.println(inspection.counts());
-        out.println(snapshots.counts());
-        return new Report(
-                        faults.kinds(),
-                        options.killAll() == 0,
-                        cluster.size(),
-                        evidence,
-                        snapshots.compared(),
-                        checks.unseen())
+        out.println("snapshots of " + snapshots + " Raft indices compared");
+        return new Report(faults.kinds(), options.killAll() == 0, cluster.size(), histories, snapshots, unseen)
                 .print(out);
     }
 
-    // Returns the index that every watch must reach.
-    private long underLoad() throws InterruptedException {
-        try (Load _ = Load.start(cluster.members(), options, evidence)) {
-            // New and returning members may then need a snapshot.
-            Eventually.await("the first snapshots", ChaosCluster.RECOVERY_LIMIT, () -> snapshots.compared() > 0);
-            faults.bring(this::check);
-        }
-        evidence.lifetimes().checkExpired(expiring(), ExpiringKeys.SHORT_MAX, EXPIRY_LIMIT);
-        return FinalAgreement.reach(cluster, evidence.history());
-    }
-
     private void check(Fault fault) {
-        evidence.watches().expectSilent(fault.silentIndices());
+        Evidence evidence = epochs.getLast().evidence();
+        evidence.watches().expectSilent(fault.silentIndices(cluster.size()));
         evidence.lifetimes().checkExpired(expiring(), Duration.ZERO, EXPIRY_LIMIT);
     }
 
     private Map<String, Callable<JsonNode>> expiring() {
         Map<String, Callable<JsonNode>> trees = new TreeMap<>();
-        cluster.members()
+        cluster.running()
                 .forEach(member -> trees.put(member.name(), () -> {
                     // A linearizable read comes first, so that the following local one is current.
                     if (!member.client()

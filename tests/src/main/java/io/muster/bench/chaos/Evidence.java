@@ -1,18 +1,32 @@
 package io.muster.bench.chaos;
 
-/// The records of clients and watches during a run, for the final checks.
+/// The records of clients and watches during one history of the cluster, for the final checks.
+///
+/// @param number the number of earlier histories
+/// @param violations those of the whole run
+/// @param counts those of the whole run
 record Evidence(
-        Violations violations, OperationCounts counts, History history, WatchCheck watches, LifetimeCheck lifetimes) {
+        int number,
+        Violations violations,
+        OperationCounts counts,
+        History history,
+        WatchCheck watches,
+        LifetimeCheck lifetimes) {
     /// Empty records.
     ///
     /// @param clocks the times at which members' clocks were wrong
-    static Evidence begin(WrongClocks clocks) {
-        Violations violations = new Violations();
+    static Evidence begin(int number, Violations violations, OperationCounts counts, WrongClocks clocks) {
         return new Evidence(
+                number,
                 violations,
-                new OperationCounts(),
+                counts,
                 new History(),
                 new WatchCheck(violations),
                 new LifetimeCheck(clocks, violations));
+    }
+
+    /// Makes a value differ from those inherited from earlier histories.
+    String unique(String value) {
+        return "h" + number + value;
     }
 }

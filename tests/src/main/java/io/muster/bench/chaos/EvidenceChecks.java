@@ -40,9 +40,9 @@ record EvidenceChecks(
 
     void print(PrintStream out) {
         out.printf(
-                "checked %d operations on %d keys and %d refusals in %d ms%n",
+                "  checked %d operations on %d keys and %d refusals in %d ms%n",
                 operations, keys, refusals, time.toMillis());
-        out.println("watches: " + watches + "; " + unseen + " acknowledged writes seen by no watch");
-        out.println(lifetimes);
+        out.println("  watches: " + watches + "; " + unseen + " acknowledged writes seen by no watch");
+        out.println("  " + lifetimes);
     }
 }

@@ -5,7 +5,15 @@ import java.util.List;
 /// One kind of fault. It strikes, lasts for a while, and is undone by [ChaosCluster#mend]. It chooses its
 /// members when it strikes, by role or by the number `pick` from the run's seed. It registers the failures it
 /// causes in [ExpectedFailures], with their messages.
-sealed interface Fault permits ProcessFault, NetworkFault, DiskFault, ClockFault, MembershipFault, Fault.Several {
+sealed interface Fault
+        permits ProcessFault,
+                NetworkFault,
+                DiskFault,
+                ClockFault,
+                MembershipFault,
+                OperatorFault,
+                HistoryFault,
+                Fault.Several {
     /// The name of its kind, for the command line and the report.
     String name();
 
@@ -15,8 +23,13 @@ sealed interface Fault permits ProcessFault, NetworkFault, DiskFault, ClockFault
     boolean strike(ChaosCluster cluster);
 
     /// The highest number of indices without an event that it causes.
-    default int silentIndices() {
+    default int silentIndices(int members) {
         return 0;
+    }
+
+    /// Whether it continues after [#strike] has returned.
+    default boolean lasts() {
+        return true;
     }
 
     /// The weakest kind of volume that allows it.

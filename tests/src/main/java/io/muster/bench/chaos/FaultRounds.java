@@ -27,7 +27,12 @@ final class FaultRounds {
         this.cluster = cluster;
         this.counts = counts;
         this.inspection = inspection;
-        this.schedule = new FaultSchedule(options.seed(), fault -> options.wants(fault) && cluster.allows(fault));
+        this.schedule = new FaultSchedule(options.seed(), this::includes);
+    }
+
+    // The checks of recipes know only one history.
+    private boolean includes(Fault fault) {
+        return options.wants(fault) && cluster.allows(fault) && !(options.recipes() && fault instanceof HistoryFault);
     }
 
     /// The kinds of faults so far.
@@ -35,13 +40,19 @@ final class FaultRounds {
         return kinds;
     }
 
-    /// Tells what the run is made of.
-    void announce() {
+    /// Starts the cluster, and tells what the run is made of.
+    void startCluster() {
+        if (options.killAll() == 0 && options.wants(new OperatorFault.MixedVersions())) {
+            cluster.mixVersions(Long.hashCode(options.seed()));
+        }
+        cluster.start();
         out.printf("seed %d, %s%n", options.seed(), cluster.describe());
-        new FaultSchedule(0, fault -> options.wants(fault) && !cluster.allows(fault))
+        new FaultSchedule(0, fault -> options.wants(fault) && !includes(fault))
                 .round()
-                .forEach(fault -> out.println("left out: " + fault.name() + ", for which volumes would have to be "
-                        + fault.needs() + " at least"));
+                .forEach(fault -> out.println("left out: " + fault.name()
+                        + (cluster.allows(fault)
+                                ? ", which --recipes does not support"
+                                : ", for which volumes would have to be " + fault.needs() + " at least")));
     }
 
     /// Brings all faults of the run.
@@ -55,13 +66,14 @@ final class FaultRounds {
             return;
         }
         long end = System.nanoTime() + options.length().toNanos();
+        boolean first = true;
         do {
             for (Fault fault : schedule.round()) {
-                boolean firstOfItsKind = kinds.add(fault.name());
-                if (firstOfItsKind || System.nanoTime() < end) {
+                if (first || System.nanoTime() < end) {
                     bring(fault, schedule.length(fault), check);
                 }
             }
+            first = false;
         } while (System.nanoTime() < end);
     }
 

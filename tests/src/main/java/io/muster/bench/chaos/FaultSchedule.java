@@ -26,20 +26,37 @@ final class FaultSchedule {
         rounds++;
         List<Fault> faults = everyKind();
         Collections.shuffle(faults, random);
-        // By then the log's beginning is gone, so new members need a snapshot.
-        faults.sort(Comparator.comparing(fault -> fault instanceof MembershipFault.NewcomerKilled));
+        faults.sort(Comparator.comparingInt(FaultSchedule::stage));
+        if (rounds > 1) {
+            faults.addFirst(new HistoryFault.Bootstrap(pick()));
+        }
         faults.removeIf(wanted.negate());
         return faults;
+    }
+
+    // Transfers come late, when the log's beginning is gone. Restores and forced starts follow the raise of the
+    // cluster version, on which their guarantees for indexes depend.
+    private static int stage(Fault fault) {
+        return switch (fault) {
+            case MembershipFault.NewcomerKilled _, MembershipFault.SlowTransfer _ -> 1;
+            case OperatorFault.RestoreOne _, HistoryFault _ -> 2;
+            default -> 0;
+        };
     }
 
     /// The length of a fault. In the first round, many operations can meet it. Later ones sometimes last as long
     /// as an election, when a cluster is most easily confused.
     Duration length(Fault fault) {
+        if (!fault.lasts()) {
+            return Duration.ZERO;
+        }
         if (fault instanceof NetworkFault.LongCut) {
             return Duration.ofMillis(random.nextLong(11_000, 20_000));
         }
-        boolean brief = rounds > 1 && random.nextInt(3) == 0;
-        return Duration.ofMillis(brief ? random.nextLong(200, 2_000) : random.nextLong(2_000, 4_000));
+        if (rounds == 1) {
+            return Duration.ofMillis(random.nextLong(2_000, 3_000));
+        }
+        return Duration.ofMillis(random.nextInt(3) == 0 ? random.nextLong(200, 2_000) : random.nextLong(2_000, 4_000));
     }
 
     /// The time without faults after it.
@@ -69,6 +86,15 @@ final class FaultSchedule {
                 new MembershipFault.MemberReplace(pick()),
                 new MembershipFault.NewcomerKilled(pick(), 2 + random.nextInt(3)),
                 new MembershipFault.ReplaceInTrouble(pick()),
+                new MembershipFault.SlowTransfer(pick()),
+                new OperatorFault.RestoreOne(pick()),
+                new OperatorFault.ForgottenForce(pick()),
+                new OperatorFault.MixedVersions(),
+                // The others wait 10 s for a late member, which the first round saves.
+                new HistoryFault.RestoreAll(pick(), random.nextBoolean() && rounds > 1),
+                new HistoryFault.RestoreDifferent(pick(), random.nextBoolean()),
+                new HistoryFault.ForcedStart(pick()),
+                new HistoryFault.EmptiedMajority(pick()),
                 several(),
                 everything()));
     }

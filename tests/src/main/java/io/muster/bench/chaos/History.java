@@ -43,6 +43,13 @@ final class History {
         return operations.stream().filter(operation -> !operation.isOpen()).toList();
     }
 
+    /// The operations on keys of the queue.
+    List<Operation> ofQueue() {
+        return operations.stream()
+                .filter(operation -> operation.key().startsWith(WorkQueue.FOLDER))
+                .toList();
+    }
+
     /// The operations by key. Keys with names from the store are omitted, since their creation may be unknown.
     Map<String, List<Operation>> byKey() {
         Map<String, List<Operation>> byKey = new TreeMap<>();

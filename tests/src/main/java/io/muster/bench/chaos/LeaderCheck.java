@@ -15,6 +15,7 @@ final class LeaderCheck {
 
     private final Map<Long, MemberEvents> byTerm = new HashMap<>();
     private final Violations violations;
+    private int earlierTerms;
 
     LeaderCheck(Violations violations) {
         this.violations = violations;
@@ -35,8 +36,14 @@ final class LeaderCheck {
         }
     }
 
+    /// Forgets the leaders so far, because another history may use the same terms.
+    void endHistory() {
+        earlierTerms += byTerm.size();
+        byTerm.clear();
+    }
+
     /// The number of terms with a leader.
     int terms() {
-        return byTerm.size();
+        return earlierTerms + byTerm.size();
     }
 }

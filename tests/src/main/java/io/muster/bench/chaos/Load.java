@@ -43,7 +43,9 @@ final class Load implements AutoCloseable {
             KeyClient client = new KeyClient(members.get(i % members.size()), options.plants(PlantedBug.STALE_READS));
             load.clients.begin(new SharedKeys(i, client, random(options, i), evidence));
         }
-        load.clients.begin(new BurstClients(members, random(options, -2), evidence));
+        BurstClients bursts = new BurstClients(members, random(options, -2), evidence);
+        load.clients.begin(bursts);
+        load.clients.begin(bursts::storeLargeValues);
         load.clients.begin(
                 new ExpiringKeys(members, random(options, -1), options.plants(PlantedBug.ETERNAL_KEYS), evidence));
         return load;

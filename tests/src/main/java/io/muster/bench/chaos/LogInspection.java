@@ -23,12 +23,24 @@ final class LogInspection {
     void after(String fault) {
         for (ChaosMember member : cluster.members()) {
             alarms.ended(member.number(), member.takeEnds(), fault);
+        }
+        read(fault);
+        cluster.expectedFailures().clear();
+    }
+
+    /// Checks the remaining output of a history whose members have all stopped.
+    void endHistory() {
+        read("the end of a history");
+        leaders.endHistory();
+    }
+
+    private void read(String during) {
+        for (ChaosMember member : cluster.members()) {
             for (String entry : logs.get(member.number()).news()) {
-                alarms.said(member.number(), entry, fault);
+                alarms.said(member.number(), entry, during);
                 leaders.said(entry);
             }
         }
-        cluster.expectedFailures().clear();
     }
 
     /// The number of terms with a leader.

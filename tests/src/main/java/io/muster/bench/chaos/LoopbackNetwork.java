@@ -74,6 +74,11 @@ final class LoopbackNetwork implements Network {
     }
 
     @Override
+    public void throttle(int member, int bytesPerSecond) {
+        proxy.throttle(member, bytesPerSecond);
+    }
+
+    @Override
     public void heal() {
         proxy.heal();
     }

@@ -31,23 +31,26 @@ final class MemberWatch implements AutoCloseable {
     private final WatchCheck check;
     private final LifetimeCheck lifetimes;
     private final Violations violations;
+    private final long first;
     private final Thread thread;
     private volatile boolean ending;
-    private volatile long last = -1;
+    private volatile long last;
 
-    private MemberWatch(ChaosMember member, String folder, Evidence evidence) {
+    private MemberWatch(ChaosMember member, String folder, long first, Evidence evidence) {
         this.name = member.name();
         this.url = member.client().base() + "/v2/keys" + folder + OPTIONS;
         this.check = evidence.watches();
         this.lifetimes = evidence.lifetimes();
         this.violations = evidence.violations();
+        this.first = first;
+        this.last = first;
         this.thread = Thread.ofVirtual().unstarted(this::run);
     }
 
-    static MemberWatch start(ChaosMember member, String folder, Evidence evidence) {
-        MemberWatch watch = new MemberWatch(member, folder, evidence);
+    /// @param first the index after which it begins
+    static MemberWatch start(ChaosMember member, String folder, long first, Evidence evidence) {
+        MemberWatch watch = new MemberWatch(member, folder, first, evidence);
         watch.thread.start();
-        Eventually.await("the watch of " + member.name(), ChaosCluster.RECOVERY_LIMIT, () -> watch.last >= 0);
         return watch;
     }
 
@@ -103,9 +106,6 @@ final class MemberWatch implements AutoCloseable {
                 throw new IOException("status " + stream.statusCode());
             }
             long position = index(stream);
-            if (last < 0) {
-                last = position;
-            }
             catchUp(position);
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 position = take(position, line);
@@ -116,7 +116,11 @@ final class MemberWatch implements AutoCloseable {
     // A restarted member may lag behind its earlier events, and then repeats some.
     private long take(long position, String line) throws IOException {
         WatchedEvent event = WatchedEvent.parse(line);
-        check.saw(name, position, event);
+        // A new member may apply entries that precede this watch.
+        if (event.index() <= first && position < event.index()) {
+            return event.index();
+        }
+        check.saw(name, Math.max(first, position), event);
         if (event.action().equals("expire")) {
             lifetimes.expired(event.previousIndex());
         }

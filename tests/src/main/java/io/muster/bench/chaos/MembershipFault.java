@@ -9,10 +9,15 @@ sealed interface MembershipFault extends Fault {
     /// The time limit for a new member to start and receive a snapshot.
     Duration SNAPSHOT_LIMIT = Duration.ofSeconds(20);
 
+    /// A rate at which a snapshot takes seconds, but which exceeds that of the clients' writes.
+    int SLOW_BYTES_PER_SECOND = 256 << 10;
+
     /// The removal, the addition, and the name, which may be published twice.
+    int SILENT_INDICES = 4;
+
     @Override
-    default int silentIndices() {
-        return 4;
+    default int silentIndices(int members) {
+        return SILENT_INDICES;
     }
 
     /// A replacement without other faults.
@@ -20,6 +25,11 @@ sealed interface MembershipFault extends Fault {
         @Override
         public String name() {
             return "member-replace";
+        }
+
+        @Override
+        public boolean lasts() {
+            return false;
         }
 
         @Override
@@ -46,16 +56,15 @@ sealed interface MembershipFault extends Fault {
         public boolean strike(ChaosCluster cluster) {
             ChaosMember member = cluster.member(pick);
             Replacement replacement = new Replacement(cluster, member);
-            // Otherwise the log would still have its beginning, and no snapshot would be sent.
-            cluster.others(member).getFirst().awaitsSnapshots(3, ".snap", ChaosCluster.RECOVERY_LIMIT);
+            awaitLargeSnapshot(cluster, member);
             replacement.remove();
             if (!replacement.endsAndIsReplaced()) {
                 return false;
             }
-            cluster.network().delay(member.number(), Duration.ofMillis(50));
+            cluster.network().throttle(member.number(), SLOW_BYTES_PER_SECOND);
             boolean interruptedOne = false;
             for (int i = 0; i < times; i++) {
-                interruptedOne |= member.awaitsSnapshots(1, ".tmp", SNAPSHOT_LIMIT);
+                interruptedOne |= member.awaitsSnapshots(1, ".tmp", 0, SNAPSHOT_LIMIT);
                 member.running().kill();
                 member.start();
             }
@@ -63,8 +72,32 @@ sealed interface MembershipFault extends Fault {
         }
 
         @Override
-        public int silentIndices() {
-            return 4 + 2 * times;
+        public int silentIndices(int members) {
+            return SILENT_INDICES + 2 * times;
+        }
+    }
+
+    /// The new member must catch up by a snapshot over a slow link, while clients write.
+    record SlowTransfer(int pick) implements MembershipFault {
+        @Override
+        public String name() {
+            return "slow-transfer";
+        }
+
+        @Override
+        public boolean lasts() {
+            return false;
+        }
+
+        @Override
+        public boolean strike(ChaosCluster cluster) {
+            ChaosMember member = cluster.member(pick);
+            awaitLargeSnapshot(cluster, member);
+            member.running().stop();
+            cluster.network().throttle(member.number(), SLOW_BYTES_PER_SECOND);
+            new Operator(cluster).replace(member);
+            member.awaitIndex(0);
+            return member.outputSinceStart().contains("snapshot installed");
         }
     }
 
@@ -96,5 +129,12 @@ sealed interface MembershipFault extends Fault {
         public Volume.Kind needs() {
             return Volume.Kind.MEMORY;
         }
+    }
+
+    // No snapshot is sent while the leader's log still has its beginning, and a small one has a single part.
+    private static void awaitLargeSnapshot(ChaosCluster cluster, ChaosMember replaced) {
+        ChaosMember other = cluster.others(replaced).getFirst();
+        other.awaitsSnapshots(3, ".snap", 0, ChaosCluster.RECOVERY_LIMIT);
+        other.awaitsSnapshots(1, ".snap", 1 << 20, SNAPSHOT_LIMIT);
     }
 }

@@ -119,6 +119,11 @@ final class NamespaceNetwork implements Network {
     }
 
     @Override
+    public void throttle(int member, int bytesPerSecond) {
+        proxy.throttle(member, bytesPerSecond);
+    }
+
+    @Override
     public void heal() {
         proxy.heal();
         for (int i = 0; i < size; i++) {

@@ -31,7 +31,10 @@ sealed interface Network extends AutoCloseable permits NamespaceNetwork, Loopbac
     /// Delays all traffic of a member until [#heal].
     void delay(int member, Duration by);
 
-    /// Ends all cuts and delays.
+    /// Limits the rate of each connection to a member until [#heal].
+    void throttle(int member, int bytesPerSecond);
+
+    /// Ends all cuts, delays and limits.
     void heal();
 
     @Override

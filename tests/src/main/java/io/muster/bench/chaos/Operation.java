@@ -11,6 +11,11 @@ record Operation(int client, String key, long invoked, long returned, Effect eff
         return returned == OPEN;
     }
 
+    /// The index of its event; 0 when it caused none, or has no answer.
+    long index() {
+        return effect instanceof Effect.Known known ? known.index() : 0;
+    }
+
     Operation returnedBy(long latest) {
         return new Operation(client, key, invoked, Math.min(returned, latest), effect);
     }

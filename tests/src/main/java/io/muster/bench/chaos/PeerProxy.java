@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +29,7 @@ final class PeerProxy implements AutoCloseable {
 
     private final Map<Long, Integer> numbersById = new ConcurrentHashMap<>();
     private final Map<Integer, Long> delaysMillis = new ConcurrentHashMap<>();
+    private final Map<Integer, Integer> rates = new ConcurrentHashMap<>();
     private final Set<Link> cuts = ConcurrentHashMap.newKeySet();
     private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
     private final Object mended = new Object();
@@ -51,13 +53,19 @@ final class PeerProxy implements AutoCloseable {
         delaysMillis.put(member, millis);
     }
 
+    /// Limits the rate of each connection to a member.
+    void throttle(int member, int bytesPerSecond) {
+        rates.put(member, bytesPerSecond);
+    }
+
     void cut(List<Link> links) {
         cuts.addAll(links);
     }
 
-    /// Ends every delay and every cut.
+    /// Ends every delay, limit and cut.
     void heal() {
         delaysMillis.clear();
+        rates.clear();
         synchronized (mended) {
             cuts.clear();
             mended.notifyAll();
@@ -121,6 +129,10 @@ final class PeerProxy implements AutoCloseable {
             OutputStream out = to.getOutputStream();
             for (int count = in.read(chunk); count >= 0; count = in.read(chunk)) {
                 hold(link);
+                Integer rate = rates.get(link.to());
+                if (rate != null) {
+                    Thread.sleep(Duration.ofSeconds(count).dividedBy(rate));
+                }
                 out.write(chunk, 0, count);
             }
         } catch (IOException e) {

@@ -52,6 +52,11 @@ sealed interface ProcessFault extends Fault {
         }
 
         @Override
+        public boolean lasts() {
+            return false;
+        }
+
+        @Override
         public boolean strike(ChaosCluster cluster) {
             for (ChaosMember member : cluster.members()) {
                 member.running().stop();

@@ -44,8 +44,7 @@ final class RecipesRun {
     ///
     /// @return the exit code
     int toItsEnd() throws Exception {
-        cluster.start();
-        faults.announce();
+        faults.startCluster();
         Workloads takers = new Workloads(violations);
         try {
             workUnderFaults(takers);

@@ -50,7 +50,7 @@ final class Replacement {
         }
         long newId = Long.parseUnsignedLong(added.json().path("id").asText(), 16);
         cluster.network().know(Map.of(newId, member.number()));
-        member.startAnew();
+        member.join(cluster.initialCluster(cluster.members()));
         return true;
     }
 }

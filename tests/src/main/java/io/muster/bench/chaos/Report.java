@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToLongFunction;
 
 /// The report of a run, with its counts and their meaning.
 ///
@@ -12,7 +13,7 @@ import java.util.Set;
 /// @param members the number of members
 /// @param snapshots the number of compared snapshots
 /// @param unseen acknowledged writes that no watch could report
-record Report(Set<String> kinds, boolean lasting, int members, Evidence evidence, long snapshots, long unseen) {
+record Report(Set<String> kinds, boolean lasting, int members, List<Evidence> histories, long snapshots, long unseen) {
     private static final long ENOUGH_MET = 1_000;
     private static final int ENOUGH_SHARE = 5;
     private static final int ENOUGH_EVENTS = 500;
@@ -21,19 +22,21 @@ record Report(Set<String> kinds, boolean lasting, int members, Evidence evidence
 
     /// The reasons why the run proves nothing, whatever its result; empty for a valid run.
     List<String> shortcomings() {
-        OperationCounts counts = evidence.counts();
+        OperationCounts counts = histories.getFirst().counts();
         List<String> reasons = new ArrayList<>();
         if (snapshots == 0) {
             reasons.add("no snapshot could be compared with another member's");
         }
-        if (evidence.lifetimes().judged() < ENOUGH_LIFETIMES) {
-            reasons.add("only " + evidence.lifetimes().judged() + " times to live were over");
+        long judged = sum(evidence -> evidence.lifetimes().judged());
+        if (judged < ENOUGH_LIFETIMES) {
+            reasons.add("only " + judged + " times to live were over");
         }
-        int events = evidence.watches().events();
+        long events = sum(evidence -> evidence.watches().events());
         for (int i = 0; i < members; i++) {
-            int told = evidence.watches().events(ChaosMember.name(i));
+            String member = ChaosMember.name(i);
+            long told = sum(evidence -> evidence.watches().events(member));
             if (told < ENOUGH_EVENTS || told < events / 2) {
-                reasons.add("the watch of " + ChaosMember.name(i) + " told only " + told + " of " + events + " events");
+                reasons.add("the watch of " + member + " told only " + told + " of " + events + " events");
             }
         }
         if (unseen * ENOUGH_TOLD > events) {
@@ -58,14 +61,18 @@ record Report(Set<String> kinds, boolean lasting, int members, Evidence evidence
 
     /// Prints everything, and returns the exit code.
     int print(PrintStream out) {
-        OperationCounts counts = evidence.counts();
+        OperationCounts counts = histories.getFirst().counts();
         counts.print(out, kinds, "acknowledged operations");
         out.printf(
                 "%d operations acknowledged, %d of them (%d %%) met a fault; %d without an answer%n",
                 counts.acknowledged(),
                 counts.met(),
                 100 * counts.met() / Math.max(1, counts.acknowledged()),
-                evidence.history().unknown());
-        return evidence.violations().print(out, shortcomings());
+                sum(evidence -> evidence.history().unknown()));
+        return histories.getFirst().violations().print(out, shortcomings());
+    }
+
+    private long sum(ToLongFunction<Evidence> count) {
+        return histories.stream().mapToLong(count).sum();
     }
 }

@@ -38,7 +38,7 @@ record SharedKeys(int number, KeyClient client, Random random, Evidence evidence
                 key = key(random.nextInt(COUNT));
                 seen = lastSeen.getOrDefault(key, Seen.NOTHING);
             }
-            String value = "c" + number + "-" + n;
+            String value = evidence.unique("c" + number + "-" + n);
             String fault = evidence.counts().active();
             long invoked = System.nanoTime();
             Outcome outcome =

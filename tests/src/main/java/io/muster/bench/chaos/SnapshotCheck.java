@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// every byte must match. Any thread may call it.
 final class SnapshotCheck {
     private static final int KEPT = 8;
+    // A restore writes this snapshot, from whichever file the operator chose.
+    private static final long RESTORED = 1;
 
     /// The first snapshot of an index.
     private static final class First {
@@ -29,11 +31,8 @@ final class SnapshotCheck {
 
     private final Map<Long, First> byIndex = new TreeMap<>();
     private final Violations violations;
-    private final int members;
 
-    /// @param members the number of members
-    SnapshotCheck(int members, Violations violations) {
-        this.members = members;
+    SnapshotCheck(Violations violations) {
         this.violations = violations;
     }
 
@@ -42,6 +41,9 @@ final class SnapshotCheck {
     /// @param name the file's name: the Raft index and the term in hexadecimal, joined by a dash
     synchronized void saw(String member, String name, byte[] bytes) {
         long index = Long.parseUnsignedLong(name.substring(0, name.indexOf('-')), 16);
+        if (index == RESTORED) {
+            return;
+        }
         First first = byIndex.get(index);
         if (first == null) {
             byIndex.put(index, new First(member, name, bytes));
@@ -69,13 +71,6 @@ final class SnapshotCheck {
         return byIndex.values().stream()
                 .filter(first -> first.members.size() > 1)
                 .count();
-    }
-
-    synchronized String counts() {
-        long ofAll = byIndex.values().stream()
-                .filter(first -> first.members.size() == members)
-                .count();
-        return "snapshots of " + compared() + " Raft indices compared, " + ofAll + " of them on all members";
     }
 
     private void forgetOldBytes() {

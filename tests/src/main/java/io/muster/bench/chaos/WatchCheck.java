@@ -25,7 +25,16 @@ final class WatchCheck {
         }
 
         private boolean wentPast(long index) {
-            return index > since && index < events.length() && !events.get((int) index) && !missed.get((int) index);
+            return index > since && index < end() && !events.get(bit(index)) && !missed.get(bit(index));
+        }
+
+        private long end() {
+            return since + events.length();
+        }
+
+        // Indexes exceed 32 bits after a restore.
+        private int bit(long index) {
+            return Math.toIntExact(Math.max(0, index - since));
         }
     }
 
@@ -49,7 +58,8 @@ final class WatchCheck {
             violations.add("a duplicate or out of order in the watch of " + member + ": after index " + previous
                     + " comes " + event.text());
         }
-        of(member, previous).events.set((int) event.index());
+        MemberEvents watch = of(member, previous);
+        watch.events.set(watch.bit(event.index()));
         WatchedEvent known = events.putIfAbsent(event.index(), event);
         if (known != null && !known.text().equals(event.text())) {
             violations.add("two events at index " + event.index() + ":\n  " + known.text() + "\n  " + member + ": "
@@ -68,7 +78,8 @@ final class WatchCheck {
     /// @param to the first index after the gap
     synchronized void overrun(String member, long last, long to) {
         overruns++;
-        of(member, last).missed.set((int) last + 1, (int) to + 1);
+        MemberEvents watch = of(member, last);
+        watch.missed.set(watch.bit(last + 1), watch.bit(to + 1));
     }
 
     /// Expects no event for this index.
@@ -95,7 +106,7 @@ final class WatchCheck {
     synchronized void judgeSilence() {
         Set<Long> unaccounted = new TreeSet<>();
         byMember.forEach((member, watch) -> {
-            for (long index = watch.since + 1; index < watch.events.length(); index++) {
+            for (long index = watch.since + 1; index < watch.end(); index++) {
                 if (watch.wentPast(index)) {
                     WatchedEvent event = events.get(index);
                     if (event != null) {

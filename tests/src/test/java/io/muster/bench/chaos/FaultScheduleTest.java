@@ -14,8 +14,20 @@ class FaultScheduleTest {
     void aRoundIsAFunctionOfTheSeedAndHoldsEveryKindOnce() {
         List<Fault> round = new FaultSchedule(7, _ -> true).round();
         assertEquals(round, new FaultSchedule(7, _ -> true).round());
-        assertEquals(22, round.stream().map(Fault::name).distinct().count());
-        assertEquals(22, round.size());
+        assertEquals(30, round.stream().map(Fault::name).distinct().count());
+        assertEquals(30, round.size());
+    }
+
+    @Test
+    void eachRoundRaisesTheVersionBeforeItRestores() {
+        ChaosOptions options = ChaosOptions.parse(new String[] {"--only=restore-all,mixed-versions"});
+        FaultSchedule schedule = new FaultSchedule(7, options::wants);
+        assertEquals(
+                List.of("mixed-versions", "restore-all"),
+                schedule.round().stream().map(Fault::name).toList());
+        assertEquals(
+                List.of("bootstrap", "mixed-versions", "restore-all"),
+                schedule.round().stream().map(Fault::name).toList());
     }
 
     @Test

@@ -10,7 +10,7 @@ class SnapshotCheckTest {
     private static final String NAME = "00000000000003e8-0000000000000002.snap";
 
     private final Violations violations = new Violations();
-    private final SnapshotCheck snapshots = new SnapshotCheck(3, violations);
+    private final SnapshotCheck snapshots = new SnapshotCheck(violations);
 
     @Test
     void equalSnapshotsAreFineAndCounted() {

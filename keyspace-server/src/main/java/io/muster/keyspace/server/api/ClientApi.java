@@ -26,6 +26,7 @@ public final class ClientApi implements AutoCloseable {
     private static final Duration LEADER_LOOK_INTERVAL = Duration.ofMillis(500);
 
     private final MemberView member;
+    private final String origin;
     private final InstantSource clock;
     private final PortUsage usage;
     private final LeaderUptime leadership;
@@ -42,11 +43,13 @@ public final class ClientApi implements AutoCloseable {
     private ClientApi(
             List<HttpServerSetup.Listener> sockets,
             MemberView member,
+            String origin,
             ClientSettings settings,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
         this.member = member;
+        this.origin = origin;
         this.clock = clock;
         this.leadership = new LeaderUptime(clock.instant());
         this.usage = PortUsage.ofPort(settings.limits(), meters);
@@ -64,25 +67,28 @@ public final class ClientApi implements AutoCloseable {
     /// Starts to serve.
     ///
     /// @param sockets already bound; closed together with this port
+    /// @param origin the description of the etcd that the data comes from, for snapshots; may be empty
     /// @param meters the registry that `/metrics` shows; this port adds its own meters
     public static ClientApi start(
             List<HttpServerSetup.Listener> sockets,
             MemberView member,
+            String origin,
             ClientSettings settings,
             InstantSource clock,
             PrometheusMeterRegistry meters) {
-        return start(sockets, member, settings, clock, meters, Passwords.COST);
+        return start(sockets, member, origin, settings, clock, meters, Passwords.COST);
     }
 
     /// @param passwordCost the bcrypt cost, which tests lower
     static ClientApi start(
             List<HttpServerSetup.Listener> sockets,
             MemberView member,
+            String origin,
             ClientSettings settings,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
-        ClientApi api = new ClientApi(sockets, member, settings, clock, meters, passwordCost);
+        ClientApi api = new ClientApi(sockets, member, origin, settings, clock, meters, passwordCost);
         api.javalin.start();
         api.lookAtLeader();
         return api;
@@ -124,7 +130,7 @@ public final class ClientApi implements AutoCloseable {
             new ConsoleRoutes(this::console).addTo(routes, settings.maxRequestBytes());
         }
         new MembersApi(member, dialect, clock).addTo(routes);
-        new SnapshotApi(member).addTo(routes);
+        new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);
         if (dialect.hasFirstPaths()) {
             new V04PathsApi(member, dialect).addTo(routes);

@@ -17,8 +17,7 @@ final class ProbesApi {
 
     private final QuorumProbe quorum;
 
-    /// What is checked, under etcd's names. A member stops when its data are damaged, so the first always passes.
-    /// The second is the check with which etcd detects a deadlock.
+    /// What is checked, under etcd's names. The second is the check with which etcd detects a deadlock.
     private enum Check {
         DATA_CORRUPTION,
         SERIALIZABLE_READ,
@@ -81,7 +80,7 @@ final class ProbesApi {
 
     private CompletableFuture<String> fault(Check check) {
         return switch (check) {
-            case DATA_CORRUPTION -> CompletableFuture.completedFuture("");
+            case DATA_CORRUPTION -> CompletableFuture.completedFuture(quorum.corruption());
             case SERIALIZABLE_READ -> CompletableFuture.completedFuture(quorum.hang());
             case LINEARIZABLE_READ ->
                 quorum.hasLeader()

@@ -5,6 +5,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
+import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,12 @@ record QuorumProbe(MemberView member) {
         return stall.compareTo(STALL_MAX) < 0
                 ? ""
                 : "the Raft engine has made no progress for " + stall.toSeconds() + " s";
+    }
+
+    /// Why this member's data may be wrong; empty when nothing suggests it.
+    String corruption() {
+        Divergence divergence = member.divergence();
+        return divergence.inDoubt() ? divergence.trouble() : "";
     }
 
     boolean hasLeader() {

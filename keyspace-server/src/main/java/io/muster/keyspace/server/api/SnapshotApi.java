@@ -7,6 +7,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
@@ -26,9 +27,11 @@ final class SnapshotApi {
     private static final Read BARRIER = new Read(Key.ROOT, false, false, Read.Consistency.LINEARIZABLE);
 
     private final MemberView member;
+    private final String origin;
 
-    SnapshotApi(MemberView member) {
+    SnapshotApi(MemberView member, String origin) {
         this.member = member;
+        this.origin = origin;
     }
 
     void addTo(Routes routes) {
@@ -54,9 +57,11 @@ final class SnapshotApi {
                 : member.state();
     }
 
-    private static void send(SnapshotContent state, Context context) {
+    private void send(SnapshotContent state, Context context) {
         context.contentType("application/octet-stream");
-        SnapshotFile.write(to -> write(state, to), LargeResponse.sink(context.outputStream()));
+        // Until the cluster version is raised, earlier releases must be able to restore the file.
+        boolean raised = member.cluster().version() > ClusterRecord.FIRST_VERSION;
+        SnapshotFile.write(raised ? origin : "", to -> write(state, to), LargeResponse.sink(context.outputStream()));
     }
 
     private static void write(SnapshotContent state, ByteSink to) {

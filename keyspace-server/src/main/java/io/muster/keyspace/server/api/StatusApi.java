@@ -2,6 +2,7 @@ package io.muster.keyspace.server.api;
 
 import io.javalin.http.Context;
 import io.muster.admission.Audience;
+import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
 import java.util.LinkedHashMap;
@@ -47,12 +48,20 @@ final class StatusApi {
     // reasons.
     private void answerHealth(Context context, boolean agreed) {
         String hang = quorum.hang();
-        String reason = hang.isEmpty() ? member.disk().trouble() : hang;
-        boolean healthy = agreed && hang.isEmpty() && member.disk().refusal() == null;
-        if (!reason.isEmpty()) {
+        Divergence divergence = member.divergence();
+        boolean inDoubt =
+                divergence.inDoubt() && !context.queryParams("exclude").contains("CORRUPT");
+        String diverged = divergence.trouble();
+        String reason = !hang.isEmpty()
+                ? hang
+                : inDoubt ? "ALARM CORRUPT" : member.disk().trouble();
+        boolean healthy = agreed && hang.isEmpty() && !inDoubt && member.disk().refusal() == null;
+        if (!reason.isEmpty() || !diverged.isEmpty()) {
             Map<String, String> health = new LinkedHashMap<>();
             health.put("health", Boolean.toString(healthy));
             health.put("reason", reason);
+            health.put("divergence", diverged);
+            health.values().removeIf(String::isEmpty);
             context.status(healthy ? 200 : 503).json(health);
         } else if (healthy) {
             Routes.text(context, 200, dialect.healthy());

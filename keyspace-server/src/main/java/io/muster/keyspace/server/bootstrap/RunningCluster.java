@@ -3,6 +3,7 @@ package io.muster.keyspace.server.bootstrap;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.webclient.WebClient;
 import io.muster.keyspace.server.webclient.WebRequest;
@@ -22,9 +23,13 @@ import java.util.function.Consumer;
 ///
 /// @param founders the ids of the founders, with which the log starts; empty when the member is not a Muster
 ///     server
-public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long> founders) {
+/// @param version the cluster version
+public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long> founders, int version) {
     /// The header in which a Muster member sends the founders.
     public static final String FOUNDERS_HEADER = "X-Muster-Founders";
+
+    /// The header in which a Muster member sends the cluster version.
+    public static final String VERSION_HEADER = "X-Muster-Cluster-Version";
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final JsonFactory JSON = new JsonFactory();
@@ -50,6 +55,14 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
             }
         }
         return Optional.empty();
+    }
+
+    /// Like [#ask], for decisions that a missed member would make wrong. On a busy machine, the first request of a
+    /// new process can time out although the member runs.
+    public static Optional<RunningCluster> askTwice(WebClient http, List<String> peerUrls, Consumer<String> log)
+            throws InterruptedException {
+        Optional<RunningCluster> first = ask(http, peerUrls, _ -> {});
+        return first.isPresent() ? first : ask(http, peerUrls, log);
     }
 
     /// The members in `wanted` with their ids in this cluster, matched by their peer URLs.
@@ -87,7 +100,12 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
         long clusterId = Long.parseUnsignedLong(
                 Objects.requireNonNullElse(answer.header("X-Etcd-Cluster-ID"), "no cluster id"), 16);
         String founders = answer.header(FOUNDERS_HEADER);
-        return new RunningCluster(clusterId, members, founders == null ? List.of() : ids(founders));
+        String version = answer.header(VERSION_HEADER);
+        return new RunningCluster(
+                clusterId,
+                members,
+                founders == null ? List.of() : ids(founders),
+                version == null ? ClusterRecord.FIRST_VERSION : Integer.parseInt(version));
     }
 
     private static List<Long> ids(String text) {

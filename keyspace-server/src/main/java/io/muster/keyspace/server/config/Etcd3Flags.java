@@ -5,8 +5,9 @@ import io.muster.keyspace.server.config.Flag.Use;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The flags of etcd 3.0 to 3.6 that Muster does not implement. Those that only tune are accepted with a warning.
-/// Those that affect access or the location of data are refused, unless they have their default value.
+/// The flags of etcd 3.0 to 3.6 for features that Muster lacks or implements differently. Those for corruption checks
+/// apply to Muster's own checks. Others that only tune are accepted with a warning. Those that affect access or the
+/// location of data are refused, unless they have their default value.
 final class Etcd3Flags {
     private static final Kind TEXT = new Kind.Text();
     private static final Kind SWITCH = new Kind.Switch();
@@ -16,7 +17,7 @@ final class Etcd3Flags {
 
     private static final String BACKEND = "tunes etcd's v3 storage";
     private static final String GRPC = "tunes etcd's v3 API";
-    private static final String CHECKS = "tunes etcd's v3 corruption checks; Muster always checks its data";
+    private static final String CHECKS = "tunes etcd's checks after v3 compactions; Muster always checks its data";
     private static final String TRACING = "configures etcd's OpenTelemetry tracing";
     private static final String SLOW = "threshold of etcd's warnings about slow v3 requests";
     private static final String RAFT = "tunes etcd's Raft implementation";
@@ -25,9 +26,26 @@ final class Etcd3Flags {
     private Etcd3Flags() {}
 
     static List<Flag> all() {
-        return Stream.of(refused(), tuning(), graduated(), experimental())
+        return Stream.of(checks(), refused(), tuning(), graduated(), experimental())
                 .flatMap(List::stream)
                 .toList();
+    }
+
+    private static List<Flag> checks() {
+        return List.of(
+                new Flag(
+                        "corrupt-check-time",
+                        INTERVAL,
+                        "",
+                        Use.OBEYED,
+                        "pause between scans of the keys in memory (default 30s)"),
+                new Flag("experimental-corrupt-check-time", INTERVAL, "", Use.OBEYED, "same as --corrupt-check-time"),
+                new Flag(
+                        "experimental-initial-corrupt-check",
+                        SWITCH,
+                        "",
+                        Use.OBEYED,
+                        "compare data with the other members before serving"));
     }
 
     private static List<Flag> refused() {
@@ -80,7 +98,10 @@ final class Etcd3Flags {
                 ignored("log-rotation-config-json", TEXT, ROTATION),
                 ignored("test.coverprofile", TEXT, "for etcd's own tests"),
                 ignored("test.outputdir", TEXT, "for etcd's own tests"),
-                ignored("feature-gates", new Kind.FeatureGates(), "etcd 3.6's feature gates, as Name=true,..."));
+                ignored(
+                        "feature-gates",
+                        new Kind.FeatureGates(),
+                        "etcd 3.6's feature gates, as Name=true,...; InitialCorruptCheck applies, the others are accepted"));
     }
 
     // Each of these also exists with the prefix `experimental-`.
@@ -91,7 +112,6 @@ final class Etcd3Flags {
                         ignored("compaction-batch-limit", INTEGER, BACKEND),
                         ignored("compaction-sleep-interval", INTERVAL, BACKEND),
                         ignored("memory-mlock", SWITCH, BACKEND),
-                        ignored("corrupt-check-time", INTERVAL, CHECKS),
                         ignored("compact-hash-check-time", INTERVAL, CHECKS),
                         ignored("watch-progress-notify-interval", INTERVAL, GRPC),
                         ignored("warning-apply-duration", INTERVAL, SLOW),
@@ -110,7 +130,6 @@ final class Etcd3Flags {
 
     private static List<Flag> experimental() {
         return List.of(
-                ignored("experimental-initial-corrupt-check", SWITCH, CHECKS),
                 ignored("experimental-compact-hash-check-enabled", SWITCH, CHECKS),
                 ignored("experimental-enable-lease-checkpoint", SWITCH, GRPC),
                 ignored("experimental-enable-lease-checkpoint-persist", SWITCH, GRPC),

@@ -44,16 +44,29 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
 
         /// `Name=true`, several separated by commas.
         record FeatureGates() implements Kind {
+            static final String INITIAL_CHECK = "InitialCorruptCheck";
             static final List<String> NAMES = List.of(
                     "AllAlpha",
                     "AllBeta",
                     "CompactHashCheck",
-                    "InitialCorruptCheck",
+                    INITIAL_CHECK,
                     "LeaseCheckpoint",
                     "LeaseCheckpointPersist",
                     "SetMemberLocalAddr",
                     "StopGRPCServiceOnDefrag",
                     "TxnModeWriteWithSharedBuffer");
+
+            /// Whether a valid list turns a gate on. The last mention counts.
+            static boolean isOn(String list, String name) {
+                boolean on = false;
+                for (String gate : list.split(",", -1)) {
+                    String[] parts = gate.split("=", 2);
+                    if (parts[0].strip().equals(name)) {
+                        on = Booleans.parse(parts[1].strip()).orElse(false);
+                    }
+                }
+                return on;
+            }
         }
 
         record Choice(List<String> words) implements Kind {}

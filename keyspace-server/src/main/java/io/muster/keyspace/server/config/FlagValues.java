@@ -321,6 +321,8 @@ final class FlagValues {
     private void warnOfFlagsWithoutEffect() {
         List<String> idle = given.keySet().stream()
                 .filter(flag -> flag.use() == Flag.Use.WITHOUT_EFFECT && !(flag.kind() instanceof Kind.Bygone))
+                .filter(flag -> !(flag.kind() instanceof Kind.FeatureGates
+                        && text(flag.name()).contains(Kind.FeatureGates.INITIAL_CHECK)))
                 .map(flag -> "--" + flag.name())
                 .toList();
         if (!idle.isEmpty()) {

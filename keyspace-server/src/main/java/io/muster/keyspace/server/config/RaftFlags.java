@@ -1,6 +1,9 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.flags.Durations;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.api.Dialect;
+import io.muster.keyspace.server.raft.CheckSettings;
 import io.muster.keyspace.server.raft.RaftSettings;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -24,7 +27,36 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
             election = RaftSettings.DEFAULT.election();
         }
         return new RaftSettings(
-                heartbeat, election, snapshotCount(), watchHistory(), values.isOn("strict-reconfig-check"));
+                heartbeat,
+                election,
+                snapshotCount(),
+                watchHistory(),
+                values.isOn("strict-reconfig-check"),
+                maxClusterVersion(),
+                new CheckSettings(scanPause(), checksAtStart()));
+    }
+
+    // In etcd, zero and negative values turn the check off. Here they select the default.
+    private Duration scanPause() {
+        String name = values.isGiven("corrupt-check-time") ? "corrupt-check-time" : "experimental-corrupt-check-time";
+        String text = values.text(name);
+        if (text.isEmpty() || text.startsWith("-") || text.matches("\\+?0")) {
+            return CheckSettings.DEFAULT.scanPause();
+        }
+        Duration max = Flag.Kind.Timespan.MAX;
+        Duration pause = Durations.parse(text.replace("+", ""), max).orElse(max);
+        return pause.isZero() ? CheckSettings.DEFAULT.scanPause() : pause;
+    }
+
+    private boolean checksAtStart() {
+        return values.isOn("experimental-initial-corrupt-check")
+                || Flag.Kind.FeatureGates.isOn(values.text("feature-gates"), Flag.Kind.FeatureGates.INITIAL_CHECK);
+    }
+
+    // A higher limit holds nothing back, and must not prevent a rollback to this release.
+    private int maxClusterVersion() {
+        int limit = values.count("max-cluster-version");
+        return limit > 0 ? Math.min(limit, ClusterRecord.LATEST_VERSION) : ClusterRecord.LATEST_VERSION;
     }
 
     private Duration election(Duration heartbeat, Duration election) {

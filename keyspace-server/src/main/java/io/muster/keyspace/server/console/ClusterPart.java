@@ -1,11 +1,13 @@
 package io.muster.keyspace.server.console;
 
+import io.muster.keyspace.server.raft.Divergence;
 import java.util.List;
 import java.util.Locale;
 
 /// What a page shows of the cluster.
 ///
 /// @param state `complete` when all is well, `waiting` when a member is missing, `broken` when nothing can be written
+///     or members have diverged
 /// @param word the state in a word for people
 record ClusterPart(
         String state,
@@ -17,26 +19,9 @@ record ClusterPart(
         List<MemberRow> members) {
     /// @param hasLeader whether the group has one
     /// @param lastChange the index of the keyspace
-    static ClusterPart of(List<MemberRow> members, boolean hasLeader, long clusterId, long lastChange) {
-        int all = members.size();
-        int answering = (int) members.stream().filter(MemberRow::answers).count();
-        int needed = all / 2 + 1;
-        boolean troubled = members.stream().anyMatch(member -> !member.trouble().isEmpty());
-        State state = !hasLeader
-                ? leaderless(all, answering, needed)
-                : answering < all
-                        ? new State(
-                                "waiting",
-                                "Degraded",
-                                answering + " of " + all + " members are reachable",
-                                "The cluster still has quorum. " + spare(answering - needed))
-                        : troubled
-                                ? new State(
-                                        "waiting",
-                                        "Degraded",
-                                        "A member has a problem",
-                                        "See the member list for details.")
-                                : new State("complete", "Healthy", healthy(all), advice(all, needed));
+    static ClusterPart of(
+            List<MemberRow> members, boolean hasLeader, Divergence divergence, long clusterId, long lastChange) {
+        State state = divergence.equals(Divergence.NONE) ? availability(members, hasLeader) : diverged(divergence);
         return new ClusterPart(
                 state.state(),
                 state.word(),
@@ -48,6 +33,35 @@ record ClusterPart(
     }
 
     private record State(String state, String word, String headline, String explanation) {}
+
+    private static State diverged(Divergence divergence) {
+        return new State(
+                "broken",
+                "Diverged",
+                "Members have different data",
+                divergence.inDoubt()
+                        ? "No quorum shows which member is right. Reads may return different results on each member."
+                        : "See the member list for the affected member and the remedy.");
+    }
+
+    private static State availability(List<MemberRow> members, boolean hasLeader) {
+        int all = members.size();
+        int answering = (int) members.stream().filter(MemberRow::answers).count();
+        int needed = all / 2 + 1;
+        if (!hasLeader) {
+            return leaderless(all, answering, needed);
+        }
+        if (answering < all) {
+            return new State(
+                    "waiting",
+                    "Degraded",
+                    answering + " of " + all + " members are reachable",
+                    "The cluster still has quorum. " + spare(answering - needed));
+        }
+        return members.stream().anyMatch(member -> !member.trouble().isEmpty())
+                ? new State("waiting", "Degraded", "A member has a problem", "See the member list for details.")
+                : new State("complete", "Healthy", healthy(all), advice(all, needed));
+    }
 
     private static State leaderless(int all, int answering, int needed) {
         return answering < needed

@@ -46,6 +46,11 @@ record MemberRow(
                 trouble(member, answers, figures));
     }
 
+    /// This row with a problem that outranks its own, if there is one.
+    MemberRow withTrouble(String worse) {
+        return worse.isEmpty() ? this : new MemberRow(id, name, urls, leads, answers, figures, worse);
+    }
+
     private static String trouble(MemberInfo member, boolean answers, @Nullable MemberFigures figures) {
         if (!answers && member.name().isEmpty()) {
             return "Not started. Start it with the settings that “etcdctl member add” printed.";

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.console;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.peer.MemberFigures;
+import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -50,11 +51,17 @@ final class Overview {
         long latest =
                 figures.values().stream().mapToLong(MemberFigures::index).max().orElse(0);
         long leader = member.status().leaderId();
+        Divergence divergence = member.divergence();
         List<MemberRow> rows = members.stream()
-                .map(each -> MemberRow.of(each, each.id() == leader, answers(each), figures.get(each.id()), latest))
+                .map(each -> MemberRow.of(each, each.id() == leader, answers(each), figures.get(each.id()), latest)
+                        .withTrouble(divergence.trouble(each.id())))
                 .toList();
         return ClusterPart.of(
-                rows, leader != 0, member.clusterId(), member.keyspace().index());
+                rows,
+                leader != 0,
+                divergence,
+                member.clusterId(),
+                member.keyspace().index());
     }
 
     private boolean answers(MemberInfo each) {

@@ -153,13 +153,19 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
         }
     }
 
-    private static EtcdOrigin parse(Path dataDir, String text) throws Damage {
+    /// Reads the saved form; empty when the text is something else.
+    public static Optional<EtcdOrigin> parse(String text) {
         Matcher values = TEXT.matcher(text);
-        if (!values.matches()) {
-            throw new Damage(
-                    MemberDir.of(dataDir).resolve("source"),
-                    "it is not in format 1; restore it, or delete it to read etcd's files again");
-        }
-        return new EtcdOrigin(Integer.parseInt(values.group(1)), Exposure.valueOf(values.group(2)), values.group(3));
+        return values.matches()
+                ? Optional.of(new EtcdOrigin(
+                        Integer.parseInt(values.group(1)), Exposure.valueOf(values.group(2)), values.group(3)))
+                : Optional.empty();
+    }
+
+    private static EtcdOrigin parse(Path dataDir, String text) throws Damage {
+        return parse(text)
+                .orElseThrow(() -> new Damage(
+                        MemberDir.of(dataDir).resolve("source"),
+                        "it is not in format 1; restore it, or delete it to read etcd's files again"));
     }
 }

@@ -47,12 +47,12 @@ final class BlockChecksums {
     ///
     /// @param from the offset in the content at which `bytes` begin, which is that of a block
     /// @param count the number of bytes to check: whole blocks, or up to the content's end
-    int firstDifference(int from, byte[] bytes, int count) {
+    long firstDifference(long from, byte[] bytes, int count) {
         CRC32C now = new CRC32C();
         for (int at = 0; at < count; at += BLOCK) {
             now.reset();
             now.update(bytes, at, Math.min(BLOCK, count - at));
-            int number = (from + at) / BLOCK;
+            int number = Math.toIntExact((from + at) / BLOCK);
             // the last block need not be full
             int then = number < full ? sums[number] : (int) block.getValue();
             if ((int) now.getValue() != then) {

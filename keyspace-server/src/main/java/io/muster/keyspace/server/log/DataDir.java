@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// lock              locked by the process that uses it
 /// member/identity   the member that the data belongs to
+/// member/history    the history that the log belongs to
 /// member/checksums  of all files, until the first start from a restored backup
 /// member/condemned  the reason why no member may start from this directory
 /// member/lacking    present while the log lacks entries that the other members had
@@ -44,11 +45,13 @@ public final class DataDir implements MemberFiles {
     private static final Logger LOG = LoggerFactory.getLogger(DataDir.class);
     private static final String IDENTITY = "identity";
     private static final String CONDEMNED = "condemned";
+    private static final String HISTORY = "history";
     private static final String LACKING = "lacking";
 
     private final Path path;
     private final Path member;
     private final MemberIdentity identity;
+    private MemberIdentity saved;
     private final @Nullable Path walDir;
     private final FileChannel lock;
 
@@ -56,6 +59,7 @@ public final class DataDir implements MemberFiles {
         this.path = path;
         this.member = member;
         this.identity = identity;
+        this.saved = identity;
         this.walDir = walDir;
         this.lock = lock;
     }
@@ -113,6 +117,7 @@ public final class DataDir implements MemberFiles {
                 throw new AccessDeniedException(lock.toString());
             }
             checkMember(home, log, new FileDisk());
+            var _ = readHistory(MemberDir.find(home, HISTORY));
             DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
             if (isOurs(dataDir)) {
                 Path wal = log != null ? log : MemberDir.find(home, "wal");
@@ -200,8 +205,15 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
-    public void remember(List<MemberInfo> members) throws IOException {
-        writeIdentity(member, identity.among(members));
+    public synchronized void remember(List<MemberInfo> members) throws IOException {
+        saved = saved.among(members);
+        writeIdentity(member, saved);
+    }
+
+    @Override
+    public synchronized void requireVersion(int clusterVersion) throws IOException {
+        saved = saved.raisedTo(clusterVersion);
+        writeIdentity(member, saved);
     }
 
     @Override
@@ -213,6 +225,25 @@ public final class DataDir implements MemberFiles {
     private static UnusableDataDir condemned(Path dataDir, String reason) {
         return new UnusableDataDir("data directory " + dataDir + " cannot be trusted: " + reason
                 + "; remove the member from the cluster, and add it again with an empty directory");
+    }
+
+    @Override
+    public Optional<History> history() {
+        return readHistory(member.resolve(HISTORY));
+    }
+
+    private static Optional<History> readHistory(Path file) {
+        try {
+            return Files.exists(file) ? Optional.of(History.parse(Files.readString(file))) : Optional.empty();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new UnusableDataDir(
+                    "cannot read " + Reason.of(file, e) + "; remove the member from the cluster and add it again", e);
+        }
+    }
+
+    @Override
+    public void saveHistory(History history) throws IOException {
+        write(member, HISTORY, history.toText());
     }
 
     @Override

@@ -42,6 +42,11 @@ public final class DirectoryChecksums {
         }
     }
 
+    /// Whether the directory was made for a new member that has not started yet.
+    public static boolean isUnused(Path dataDir) {
+        return Files.exists(MemberDir.of(dataDir).resolve(NAME));
+    }
+
     /// Compares the files with the saved checksums, if there are any, before the directory is first used.
     ///
     /// @throws UnusableDataDir naming a file that has changed

@@ -1,13 +1,12 @@
 package io.muster.keyspace.server.log;
 
 import io.muster.keyspace.server.log.Disk.OpenFile;
+import io.muster.keyspace.server.log.RecordCodec.Placed;
 import io.muster.keyspace.server.log.WriteAheadLog.ClosedSegment;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,29 +22,37 @@ final class LogReader {
     private final Disk disk;
     private final List<LogRecord.Entry> entries = new ArrayList<>();
     private final List<ClosedSegment> closed = new ArrayList<>();
+    private final EntryIndex index;
     private final long snapshotIndex;
     private final long unneededThrough;
-    private LogRecord.Vote vote = new LogRecord.Vote(0, 0);
+    private final List<LogRecord.Vote> votes = new ArrayList<>();
     private long committed;
     private long lastIndex;
     private long highestIndex;
     private boolean begun;
+    // The last entry that is in the snapshot or was left on the disk.
+    private long entriesAfter;
+    // For one segment. Not on the heap, which the entries may nearly fill already.
+    private ByteBuffer buffer = ByteBuffer.allocate(0);
 
     private LogReader(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) {
         this.files = files;
         this.disk = disk;
+        this.index = new EntryIndex(snapshotIndex);
+        this.entriesAfter = snapshotIndex;
         this.snapshotIndex = snapshotIndex;
         this.unneededThrough = unneededThrough;
     }
 
     /// The content of the log.
     ///
-    /// @param entries the entries after the snapshot, without a gap
+    /// @param entries see [Storage.Recovered]
     /// @param committed the index up to which entries are known to be committed
     /// @param tail the segment to continue with; null when there is none
     record Contents(
-            LogRecord.Vote vote,
+            List<LogRecord.Vote> votes,
             List<LogRecord.Entry> entries,
+            EntryIndex index,
             long committed,
             long lastIndex,
             List<ClosedSegment> closed,
@@ -60,20 +67,7 @@ final class LogReader {
     /// The newest segment, open, with the position of its next record.
     record Tail(OpenFile file, long sequence, int end) {}
 
-    /// A segment that was read.
-    private record Scanned(Path path, long sequence, OpenFile file, SegmentScan scan) {
-        /// The index up to which all entries are in earlier segments; beyond all indices when the segment
-        /// does not tell.
-        long endsBefore() {
-            return scan.records().stream()
-                    .filter(LogRecord.Entry.class::isInstance)
-                    .mapToLong(record -> ((LogRecord.Entry) record).index() - 1)
-                    .findFirst()
-                    .orElse(Long.MAX_VALUE);
-        }
-    }
-
-    /// Reads the segments that a recovery needs, from the newest one backwards.
+    /// Reads the segments that a recovery needs.
     ///
     /// @param snapshotIndex the last entry of the snapshot to start from; 0 when there is none
     /// @param unneededThrough the last entry that no recovery needs
@@ -88,44 +82,93 @@ final class LogReader {
                 .filter(name -> name.endsWith(SUFFIX))
                 .map(directory::resolve)
                 .toList();
-        Deque<Scanned> read = new ArrayDeque<>();
-        int left = paths.size();
-        long newestSequence = left == 0 ? 0 : sequenceOf(paths.getLast());
-        long nextSequence = newestSequence + 1;
+        long newestSequence = paths.isEmpty() ? 0 : sequenceOf(paths.getLast());
         if (paths.isEmpty()) {
             checkIsNotAll(0, 0);
+        } else if (removeIfEmpty(paths)) {
+            paths = paths.subList(0, paths.size() - 1);
         }
-        while (left > 0 && (read.isEmpty() || read.element().endsBefore() > unneededThrough)) {
-            boolean newest = left == paths.size();
-            left--;
-            Path path = paths.get(left);
-            checkIsNext(path, read.peek());
-            OpenFile file = disk.open(path);
-            SegmentScan scan = scan(path, file, newest);
-            if (newest && scan.records().isEmpty()) {
-                // created, but the process ended before any record in it was durable
-                file.close();
-                checkIsNotAll(left, newestSequence);
-                disk.delete(path);
-                nextSequence--;
-            } else {
-                read.push(new Scanned(path, sequenceOf(path), file, scan));
-            }
-        }
-        paths.subList(0, left).forEach(path -> closed.add(new ClosedSegment(path, unneededThrough)));
+        int first = firstNeeded(paths);
+        paths.subList(0, first).forEach(path -> closed.add(new ClosedSegment(path, unneededThrough)));
         Tail tail = null;
-        for (Scanned segment : read) {
-            replay(segment.path(), segment.scan(), segment.sequence());
-            if (segment.sequence() == newestSequence) {
-                tail = new Tail(
-                        segment.file(), segment.sequence(), segment.scan().end());
+        for (Path path : paths.subList(first, paths.size())) {
+            long sequence = sequenceOf(path);
+            if (sequence == newestSequence) {
+                OpenFile file = disk.open(path);
+                tail = new Tail(file, sequence, replay(path, scan(path, file, true), sequence));
             } else {
-                segment.file().close();
-                closed.add(new ClosedSegment(segment.path(), highestIndex));
+                releaseCommitted();
+                try (OpenFile file = disk.open(path)) {
+                    replay(path, scan(path, file, false), sequence);
+                }
+                closed.add(new ClosedSegment(path, highestIndex));
             }
         }
         checkReaches(directory);
-        return new Contents(vote, entries, committed, lastIndex, closed, tail, nextSequence);
+        index.flushed();
+        long nextSequence = paths.isEmpty() ? 1 : sequenceOf(paths.getLast()) + 1;
+        return new Contents(votes, entries, index, committed, lastIndex, closed, tail, nextSequence);
+    }
+
+    // The newest segment may have been created by a process that ended before any record in it was durable.
+    private boolean removeIfEmpty(List<Path> paths) throws IOException {
+        Path newest = paths.getLast();
+        try (OpenFile file = disk.open(newest)) {
+            if (recordAt(file, 0) != null || !scan(newest, file, true).records().isEmpty()) {
+                return false;
+            }
+        }
+        checkIsNotAll(paths.size() - 1, sequenceOf(newest));
+        disk.delete(newest);
+        return true;
+    }
+
+    // The position in the list of the oldest segment that a recovery needs.
+    private int firstNeeded(List<Path> paths) throws IOException {
+        int first = Math.max(0, paths.size() - 1);
+        while (first > 0 && endsBefore(paths.get(first)) > unneededThrough) {
+            checkIsNext(paths.get(first - 1), sequenceOf(paths.get(first)));
+            first--;
+        }
+        return first;
+    }
+
+    // The index up to which all entries are in earlier segments; beyond all indices when the segment does not tell.
+    private long endsBefore(Path segment) throws IOException {
+        try (OpenFile file = disk.open(segment)) {
+            int position = 0;
+            for (Placed placed = recordAt(file, 0); placed != null; placed = recordAt(file, position)) {
+                if (placed.record() instanceof LogRecord.Entry entry) {
+                    return entry.index() - 1;
+                }
+                position += placed.end();
+            }
+            return Long.MAX_VALUE;
+        }
+    }
+
+    // Reads a single record, whose end is then its size; null when there is no sound one.
+    private static @Nullable Placed recordAt(OpenFile file, int position) throws IOException {
+        long room = file.size() - position - RecordCodec.HEADER;
+        if (room < 0) {
+            return null;
+        }
+        ByteBuffer length = ByteBuffer.allocate(4);
+        file.read(length, position);
+        if (length.getInt(0) < 0 || length.getInt(0) > room) {
+            return null;
+        }
+        ByteBuffer record = ByteBuffer.allocate(RecordCodec.HEADER + length.getInt(0));
+        file.read(record, position);
+        return RecordCodec.read(record.flip(), 0);
+    }
+
+    // Leaves the committed entries on the disk, except the last one, so that the list shows where the log ends.
+    private void releaseCommitted() {
+        checkReaches(files.wal());
+        int count = Math.clamp(committed - 1 - entriesAfter, 0, Math.max(0, entries.size() - 1));
+        entries.subList(0, count).clear();
+        entriesAfter += count;
     }
 
     // The previous segment is kept until the next one has a record, and a snapshot never exists without a
@@ -138,17 +181,20 @@ final class LogReader {
         }
     }
 
-    private void checkIsNext(Path path, @Nullable Scanned newer) {
-        if (newer != null && sequenceOf(path) != newer.sequence() - 1) {
-            throw new UnusableDataDir("log file " + files.wal().resolve(WriteAheadLog.segmentName(newer.sequence() - 1))
+    private void checkIsNext(Path path, long newerSequence) {
+        if (sequenceOf(path) != newerSequence - 1) {
+            throw new UnusableDataDir("log file " + files.wal().resolve(WriteAheadLog.segmentName(newerSequence - 1))
                     + " is missing, but older ones exist; restore it, or remove the data directory and let the"
                     + " member join again");
         }
     }
 
     private SegmentScan scan(Path path, OpenFile file, boolean last) throws IOException {
-        // Not on the heap, which the entries may nearly fill already.
-        ByteBuffer bytes = ByteBuffer.allocateDirect(Math.toIntExact(file.size()));
+        int size = Math.toIntExact(file.size());
+        if (buffer.capacity() < size) {
+            buffer = ByteBuffer.allocateDirect(size);
+        }
+        ByteBuffer bytes = buffer.clear().limit(size);
         file.read(bytes, 0);
         SegmentScan scan = SegmentScan.read(path, bytes.flip(), last, snapshotIndex);
         if (last && !scan.records().isEmpty()) {
@@ -171,22 +217,26 @@ final class LogReader {
         file.force();
     }
 
-    private void replay(Path path, SegmentScan scan, long sequence) {
+    // Returns the position after the last record.
+    private int replay(Path path, SegmentScan scan, long sequence) {
         if (scan.records().isEmpty() || !(scan.records().getFirst() instanceof LogRecord.Head head)) {
             throw new UnusableDataDir("log file " + path + " has an invalid header; restore it, or remove the data"
                     + " directory and let the member join again");
         }
         checkHead(path, head, sequence);
-        for (LogRecord record : scan.records()) {
+        for (int i = 1; i < scan.records().size(); i++) {
+            LogRecord record = scan.records().get(i);
+            index.add(record, path, scan.ends().get(i - 1), scan.ends().get(i));
             switch (record) {
                 case LogRecord.Head _ -> {}
-                case LogRecord.Vote newest -> vote = newest;
+                case LogRecord.Vote vote -> votes.add(vote);
                 case LogRecord.Entry entry -> append(path, entry);
-                case LogRecord.Committed newest -> committed = newest.index();
+                case LogRecord.Committed newest -> committed = Math.max(committed, newest.index());
                 case LogRecord.Truncated truncated -> truncate(truncated.fromIndex());
                 case LogRecord.Replaced replaced -> replace(path, replaced.index());
             }
         }
+        return scan.end();
     }
 
     private void checkHead(Path path, LogRecord.Head head, long sequence) {
@@ -240,7 +290,7 @@ final class LogReader {
     }
 
     private void checkReaches(Path directory) {
-        if (!entries.isEmpty() && entries.getFirst().index() != snapshotIndex + 1) {
+        if (!entries.isEmpty() && entries.getFirst().index() != entriesAfter + 1) {
             throw new UnusableDataDir("the log in " + directory + " begins with entry "
                     + entries.getFirst().index() + ", but the newest sound snapshot ends with entry " + snapshotIndex
                     + "; restore what is missing, or remove the data directory and let the member join again");

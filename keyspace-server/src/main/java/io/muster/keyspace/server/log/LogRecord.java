@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.log;
 
+import java.util.List;
+
 /// A record of the log. Only the order of the records matters.
 public sealed interface LogRecord {
     /// The first record of a segment, with the member that it belongs to.
@@ -33,7 +35,12 @@ public sealed interface LogRecord {
     /// The term that the member has reached, and its vote.
     ///
     /// @param votedFor the id of the member it voted for; 0 when it has not voted in this term
-    record Vote(long term, long votedFor) implements LogRecord {}
+    record Vote(long term, long votedFor) implements LogRecord {
+        /// The newest of these; term 0 if there is none.
+        static Vote last(List<Vote> votes) {
+            return votes.isEmpty() ? new Vote(0, 0) : votes.getLast();
+        }
+    }
 
     /// The removal of all entries from this index on.
     record Truncated(long fromIndex) implements LogRecord {}

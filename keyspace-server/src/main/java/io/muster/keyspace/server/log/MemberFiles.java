@@ -4,6 +4,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The few facts about a member that are durable outside its log, and the places of log and snapshots. Each
@@ -24,10 +25,18 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
     /// Saves the present members, so that the next start knows this member's cluster.
     void remember(List<MemberInfo> members) throws IOException;
 
+    /// Prevents later starts of builds that do not support this cluster version.
+    void requireVersion(int clusterVersion) throws IOException;
+
     /// Prevents every later start from this data.
     ///
     /// @return the message for the operator
     UnusableDataDir condemn(String reason) throws IOException;
+
+    /// The saved history; empty when none was saved.
+    Optional<History> history();
+
+    void saveHistory(History history) throws IOException;
 
     /// Whether the log is known to lack entries.
     boolean isLacking();

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.log;
 
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +13,32 @@ import java.util.stream.IntStream;
 /// @param founders the ids of the founders; the log starts with them
 /// @param fromBackup whether the ids come from a restored backup; they then follow from no list of founders
 ///     and no token
+/// @param clusterVersion the cluster version that a build must support to use the data
 public record MemberIdentity(
-        long clusterId, long memberId, List<MemberInfo> members, List<Long> founders, boolean fromBackup) {
+        long clusterId,
+        long memberId,
+        List<MemberInfo> members,
+        List<Long> founders,
+        boolean fromBackup,
+        int clusterVersion) {
     /// Also the format of the data directory. Since format 2, a member's files are in `member`. Format 1 can
     /// still be read.
     static final int FORMAT = 2;
 
     private static final int FORMAT_MIN = 1;
 
+    /// The format once the cluster version is raised. Builds that know no cluster version refuse it.
+    private static final int FORMAT_RAISED = 3;
+
     public MemberIdentity {
         members = List.copyOf(members);
         founders = List.copyOf(founders);
+    }
+
+    /// An identity in a cluster whose version has not been raised.
+    public MemberIdentity(
+            long clusterId, long memberId, List<MemberInfo> members, List<Long> founders, boolean fromBackup) {
+        this(clusterId, memberId, members, founders, fromBackup, ClusterRecord.FIRST_VERSION);
     }
 
     /// An identity whose ids follow from the founding of its cluster.
@@ -42,13 +58,22 @@ public record MemberIdentity(
 
     /// The same identity with other members.
     MemberIdentity among(List<MemberInfo> others) {
-        return new MemberIdentity(clusterId, memberId, others, founders, fromBackup);
+        return new MemberIdentity(clusterId, memberId, others, founders, fromBackup, clusterVersion);
+    }
+
+    /// The same identity with at least this cluster version.
+    public MemberIdentity raisedTo(int version) {
+        return new MemberIdentity(
+                clusterId, memberId, members, founders, fromBackup, Math.max(clusterVersion, version));
     }
 
     String toText() {
         StringBuilder text = new StringBuilder()
                 .append("format=")
-                .append(FORMAT)
+                .append(
+                        clusterVersion > ClusterRecord.FIRST_VERSION
+                                ? FORMAT_RAISED + "\ncluster-version=" + clusterVersion
+                                : FORMAT)
                 .append("\ncluster-id=")
                 .append(Long.toHexString(clusterId))
                 .append("\nmember-id=")
@@ -82,12 +107,14 @@ public record MemberIdentity(
         List<MemberInfo> members = new ArrayList<>();
         List<Long> founders = new ArrayList<>();
         boolean fromBackup = false;
+        int clusterVersion = ClusterRecord.FIRST_VERSION;
         for (String line : text.lines().toList()) {
             int equals = line.indexOf('=');
             String name = equals < 0 ? line : line.substring(0, equals);
             String value = line.substring(equals + 1);
             switch (name) {
                 case "format" -> checkFormat(value);
+                case "cluster-version" -> clusterVersion = parseVersion(value);
                 case "cluster-id" -> clusterId = Long.parseUnsignedLong(value, 16);
                 case "member-id" -> memberId = Long.parseUnsignedLong(value, 16);
                 case "member" -> members.add(parseMember(value));
@@ -100,7 +127,7 @@ public record MemberIdentity(
             throw new IllegalArgumentException("cluster-id, member-id or member lines are missing");
         }
         return new MemberIdentity(
-                clusterId, memberId, members, founders.isEmpty() ? ids(members) : founders, fromBackup);
+                clusterId, memberId, members, founders.isEmpty() ? ids(members) : founders, fromBackup, clusterVersion);
     }
 
     private static List<Long> ids(List<MemberInfo> members) {
@@ -108,12 +135,21 @@ public record MemberIdentity(
     }
 
     private static void checkFormat(String value) {
-        if (IntStream.rangeClosed(FORMAT_MIN, FORMAT)
+        if (IntStream.rangeClosed(FORMAT_MIN, FORMAT_RAISED)
                 .mapToObj(Integer::toString)
                 .noneMatch(value::equals)) {
-            throw new IllegalArgumentException(
-                    "format " + value + " was written by another release; this one reads formats up to " + FORMAT);
+            throw new IllegalArgumentException("format " + value
+                    + " was written by another release; this one reads formats up to " + FORMAT_RAISED);
         }
+    }
+
+    private static int parseVersion(String value) {
+        return IntStream.rangeClosed(ClusterRecord.FIRST_VERSION, ClusterRecord.LATEST_VERSION)
+                .filter(version -> Integer.toString(version).equals(value))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("cluster version " + value
+                        + " needs a newer release of Muster; this one supports versions up to "
+                        + ClusterRecord.LATEST_VERSION));
     }
 
     private static boolean isBackup(String origin) {

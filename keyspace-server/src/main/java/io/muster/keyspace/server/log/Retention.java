@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.log;
 
+import java.util.List;
+
 /// The number of old files to keep. Files that a recovery from the two newest snapshots needs are always
 /// kept.
 ///
@@ -8,6 +10,10 @@ package io.muster.keyspace.server.log;
 public record Retention(int snapshots, int segments) {
     /// Recovery must not depend on a single file.
     static final int SNAPSHOTS_MIN = 2;
+
+    /// The most bytes in snapshots that no recovery needs, unless all are kept. Five copies of a large state
+    /// would fill the disk.
+    static final long SPARE_BYTES_MAX = 1L << 30;
 
     /// The same as in etcd.
     public static final Retention DEFAULT = new Retention(5, 5);
@@ -23,8 +29,19 @@ public record Retention(int snapshots, int segments) {
         return new Retention(Math.min(snapshots, SNAPSHOTS_MIN), Math.min(segments, 1));
     }
 
-    boolean isTooManySnapshots(int count) {
-        return snapshots > 0 && count > Math.max(snapshots, SNAPSHOTS_MIN);
+    /// How many of the newest snapshots to keep.
+    ///
+    /// @param sizes the sizes of all snapshots, newest first
+    int snapshotsToKeep(List<Long> sizes) {
+        if (snapshots == 0) {
+            return sizes.size();
+        }
+        int count = Math.min(SNAPSHOTS_MIN, sizes.size());
+        long spare = 0;
+        while (count < Math.min(snapshots, sizes.size()) && spare + sizes.get(count) <= SPARE_BYTES_MAX) {
+            spare += sizes.get(count++);
+        }
+        return count;
     }
 
     boolean isTooManySegments(int count) {

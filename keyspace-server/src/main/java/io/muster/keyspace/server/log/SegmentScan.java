@@ -9,11 +9,12 @@ import java.util.List;
 /// The content of a segment that was read back.
 ///
 /// @param records the sound records, in order
+/// @param ends the position after each record
 /// @param lastBatch the start of the last record's batch; everything before it had been forced
 /// @param end the position of the next record
 /// @param torn whether an incomplete write follows, which must be cut off: the process or the machine stopped
 ///     before it was forced, so it was never acknowledged
-record SegmentScan(List<LogRecord> records, int lastBatch, int end, boolean torn) {
+record SegmentScan(List<LogRecord> records, List<Integer> ends, int lastBatch, int end, boolean torn) {
     private static final byte[] NO_PAYLOAD = {};
 
     /// Reads a segment.
@@ -23,6 +24,7 @@ record SegmentScan(List<LogRecord> records, int lastBatch, int end, boolean torn
     /// @throws UnusableDataDir when forced data is damaged, naming file and offset
     static SegmentScan read(Path file, ByteBuffer segment, boolean last, long snapshotIndex) {
         List<LogRecord> records = new ArrayList<>();
+        List<Integer> ends = new ArrayList<>();
         int position = 0;
         int lastBatch = 0;
         Placed placed = RecordCodec.read(segment, position);
@@ -33,6 +35,7 @@ record SegmentScan(List<LogRecord> records, int lastBatch, int end, boolean torn
                             : placed.record());
             lastBatch = placed.batchStart();
             position = placed.end();
+            ends.add(position);
             placed = RecordCodec.read(segment, position);
         }
         boolean clean = isZero(segment, position);
@@ -41,7 +44,7 @@ record SegmentScan(List<LogRecord> records, int lastBatch, int end, boolean torn
                     + ": the record there does not match its checksum, and it had been written in full;"
                     + " restore the file, or remove the data directory and let the member join again");
         }
-        return new SegmentScan(records, lastBatch, position, !clean);
+        return new SegmentScan(records, ends, lastBatch, position, !clean);
     }
 
     // Records are written only after the previous batch was forced. So a later record whose batch starts

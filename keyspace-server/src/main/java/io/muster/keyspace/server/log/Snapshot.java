@@ -20,11 +20,11 @@ public final class Snapshot {
     private final Disk disk;
     private final Path path;
     private final int payloadStart;
-    private final int payloadLength;
+    private final long payloadLength;
     private final BlockChecksums sums;
 
     /// @param sums the checksums of the payload when it was written, or when it was checked
-    Snapshot(SnapshotMeta meta, Disk disk, Path path, int payloadStart, int payloadLength, BlockChecksums sums) {
+    Snapshot(SnapshotMeta meta, Disk disk, Path path, int payloadStart, long payloadLength, BlockChecksums sums) {
         this.meta = meta;
         this.disk = disk;
         this.path = path;
@@ -43,21 +43,27 @@ public final class Snapshot {
     }
 
     /// The size of the state in bytes.
-    public int length() {
+    public long length() {
         return payloadLength;
+    }
+
+    /// The CRC32C of the state.
+    public int checksum() {
+        return sums.whole();
     }
 
     /// Reads part of the state.
     ///
     /// @throws DamagedSnapshot when it differs from what was written
-    public byte[] read(int offset, int length) throws IOException {
-        int from = offset - offset % BlockChecksums.BLOCK;
-        long end = (offset + (long) length + BlockChecksums.BLOCK - 1) / BlockChecksums.BLOCK * BlockChecksums.BLOCK;
-        byte[] blocks = new byte[(int) Math.min(end, payloadLength) - from];
+    public byte[] read(long offset, int length) throws IOException {
+        long from = offset - offset % BlockChecksums.BLOCK;
+        long end = (offset + length + BlockChecksums.BLOCK - 1) / BlockChecksums.BLOCK * BlockChecksums.BLOCK;
+        byte[] blocks = new byte[Math.toIntExact(Math.min(end, payloadLength) - from)];
         try (OpenFile file = openFile()) {
             readBlocks(file, from, blocks, blocks.length);
         }
-        return Arrays.copyOfRange(blocks, offset - from, offset - from + length);
+        int skipped = (int) (offset - from);
+        return Arrays.copyOfRange(blocks, skipped, skipped + length);
     }
 
     /// The whole state, from its beginning. For one thread, which must close it. Reads fail with
@@ -65,10 +71,10 @@ public final class Snapshot {
     public InputStream open() throws IOException {
         OpenFile file = openFile();
         return new InputStream() {
-            private final byte[] piece = new byte[Math.min(PIECE, payloadLength)];
-            private int pieceStart;
-            private int pieceEnd;
-            private int at;
+            private final byte[] piece = new byte[(int) Math.min(PIECE, payloadLength)];
+            private long pieceStart;
+            private long pieceEnd;
+            private long at;
 
             @Override
             public int read() throws IOException {
@@ -82,13 +88,13 @@ public final class Snapshot {
                     return length == 0 ? 0 : -1;
                 }
                 if (at == pieceEnd) {
-                    int size = Math.min(PIECE, payloadLength - at);
+                    int size = (int) Math.min(PIECE, payloadLength - at);
                     readBlocks(file, at, piece, size);
                     pieceStart = at;
                     pieceEnd = at + size;
                 }
-                int count = Math.min(length, pieceEnd - at);
-                System.arraycopy(piece, at - pieceStart, into, offset, count);
+                int count = (int) Math.min(length, pieceEnd - at);
+                System.arraycopy(piece, (int) (at - pieceStart), into, offset, count);
                 at += count;
                 return count;
             }
@@ -109,15 +115,15 @@ public final class Snapshot {
     }
 
     // A disk that has lost data either fails to read it or, worse, returns wrong data.
-    private void readBlocks(OpenFile file, int from, byte[] into, int count) throws IOException {
+    private void readBlocks(OpenFile file, long from, byte[] into, int count) throws IOException {
         try {
-            file.read(ByteBuffer.wrap(into, 0, count), (long) payloadStart + from);
+            file.read(ByteBuffer.wrap(into, 0, count), payloadStart + from);
         } catch (IOException e) {
             throw new DamagedSnapshot(path, "cannot be read: " + Reason.of(e), e);
         }
-        int different = sums.firstDifference(from, into, count);
+        long different = sums.firstDifference(from, into, count);
         if (different >= 0) {
-            throw new DamagedSnapshot(path, "is damaged after offset " + ((long) payloadStart + different), null);
+            throw new DamagedSnapshot(path, "is damaged after offset " + (payloadStart + different), null);
         }
     }
 
@@ -131,12 +137,12 @@ public final class Snapshot {
             file.read(begin, 0);
             SnapshotHeader header = SnapshotHeader.decode(begin.flip(), clusterId);
             int start = begin.position();
-            int length = header.payloadLength();
-            if (size != (long) start + length + 4) {
-                throw new Damaged("has " + size + " bytes instead of " + ((long) start + length + 4) + "");
+            long length = header.payloadLength();
+            if (size != start + length + 4) {
+                throw new Damaged("has " + size + " bytes instead of " + (start + length + 4));
             }
             ByteBuffer trailer = ByteBuffer.allocate(4);
-            file.read(trailer, (long) start + length);
+            file.read(trailer, start + length);
             BlockChecksums sums = sums(file, start, length);
             if (trailer.getInt(0) != sums.whole()) {
                 throw new Damaged("is damaged after offset " + start);
@@ -154,12 +160,13 @@ public final class Snapshot {
         }
     }
 
-    private static BlockChecksums sums(OpenFile file, int start, int length) throws IOException {
+    /// Reads a payload to compute its checksums.
+    static BlockChecksums sums(OpenFile file, int start, long length) throws IOException {
         BlockChecksums sums = new BlockChecksums();
-        byte[] piece = new byte[Math.min(PIECE, length)];
-        for (int at = 0; at < length; at += PIECE) {
-            int size = Math.min(PIECE, length - at);
-            file.read(ByteBuffer.wrap(piece, 0, size), (long) start + at);
+        byte[] piece = new byte[(int) Math.min(PIECE, length)];
+        for (long at = 0; at < length; at += PIECE) {
+            int size = (int) Math.min(PIECE, length - at);
+            file.read(ByteBuffer.wrap(piece, 0, size), start + at);
             sums.update(piece, 0, size);
         }
         return sums;

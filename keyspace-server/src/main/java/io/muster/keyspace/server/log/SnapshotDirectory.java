@@ -1,11 +1,13 @@
 package io.muster.keyspace.server.log;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +16,8 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
     private static final String SUFFIX = ".snap";
+    // A draft that can be resumed.
+    private static final String PARTIAL = ".part.tmp";
 
     private final Path directory;
     private final Disk disk;
@@ -22,6 +26,8 @@ public final class SnapshotDirectory {
 
     // Oldest first.
     private final List<Snapshot> kept;
+    // Held while names change on the disk. The Raft thread does not wait for it to look at `kept`.
+    private final Object naming = new Object();
 
     private SnapshotDirectory(Path directory, Disk disk, long clusterId, List<Snapshot> kept) {
         this.directory = directory;
@@ -37,7 +43,7 @@ public final class SnapshotDirectory {
         List<Snapshot> sound = new ArrayList<>();
         for (String name : disk.list(directory)) {
             Path path = directory.resolve(name);
-            if (name.endsWith(".tmp")) {
+            if (name.endsWith(".tmp") && !name.endsWith(PARTIAL)) {
                 disk.delete(path);
             } else if (name.endsWith(SUFFIX)) {
                 try {
@@ -48,7 +54,11 @@ public final class SnapshotDirectory {
                 }
             }
         }
-        return new SnapshotDirectory(directory, disk, clusterId, sound);
+        SnapshotDirectory opened = new SnapshotDirectory(directory, disk, clusterId, sound);
+        if (!sound.isEmpty()) {
+            opened.deletePartialThrough(sound.getLast().meta().index());
+        }
+        return opened;
     }
 
     /// The newest snapshot; empty when there is none.
@@ -64,31 +74,68 @@ public final class SnapshotDirectory {
 
     /// Starts to write a snapshot. Several may be written at the same time, even of the same index.
     SnapshotDraft begin(SnapshotMeta meta) throws IOException {
-        return new SnapshotDraft(meta, disk, path(meta, "-" + drafts.incrementAndGet() + SUFFIX + ".tmp"));
+        return SnapshotDraft.create(meta, disk, path(meta, "-" + drafts.incrementAndGet() + SUFFIX + ".tmp"));
+    }
+
+    /// Continues the draft with this content, or begins it. Other partial drafts are deleted.
+    SnapshotDraft resume(SnapshotMeta meta, long length, int checksum) throws IOException {
+        Path path = path(meta, "-%x-%08x%s".formatted(length, checksum, PARTIAL));
+        synchronized (naming) {
+            deletePartial(name -> !name.equals(nameOf(path)));
+        }
+        try {
+            return SnapshotDraft.resume(meta, disk, path, length);
+        } catch (NoSuchFileException e) {
+            return SnapshotDraft.create(meta, disk, path);
+        }
+    }
+
+    private void deletePartialThrough(long index) throws IOException {
+        deletePartial(name -> name.compareTo("%016x".formatted(index + 1)) < 0);
+    }
+
+    private void deletePartial(Predicate<String> unwanted) throws IOException {
+        for (String name : disk.list(directory)) {
+            if (name.endsWith(PARTIAL) && unwanted.test(name)) {
+                disk.delete(directory.resolve(name));
+            }
+        }
     }
 
     /// Makes a snapshot durable. A snapshot that is no newer than the newest one is discarded.
-    synchronized Snapshot add(SnapshotDraft draft) throws IOException {
+    Snapshot add(SnapshotDraft draft) throws IOException {
         SnapshotMeta meta = draft.meta();
-        if (!kept.isEmpty() && kept.getLast().meta().index() >= meta.index()) {
-            draft.discard();
-            return kept.getLast();
+        synchronized (naming) {
+            Optional<Snapshot> newer = newest().filter(newest -> newest.meta().index() >= meta.index());
+            if (newer.isPresent()) {
+                draft.discard();
+                return newer.get();
+            }
+            Path path = path(meta, SUFFIX);
+            Snapshot saved = draft.finish(path, clusterId);
+            disk.rename(draft.path(), path);
+            disk.forceDirectory(directory);
+            synchronized (this) {
+                kept.add(saved);
+            }
+            deletePartialThrough(meta.index());
+            LOG.info("snapshot saved index={} term={} bytes={}", meta.index(), meta.term(), saved.length());
+            return saved;
         }
-        Path path = path(meta, SUFFIX);
-        Snapshot saved = draft.finish(path, clusterId);
-        disk.rename(draft.path(), path);
-        disk.forceDirectory(directory);
-        kept.add(saved);
-        LOG.info("snapshot saved index={} term={} bytes={}", meta.index(), meta.term(), saved.length());
-        return saved;
     }
 
     /// Renames a damaged snapshot. It does not count, so the log before it is kept.
-    public synchronized void putAside(Snapshot damaged) throws IOException {
-        if (kept.remove(damaged) && disk.list(directory).contains(nameOf(damaged.path()))) {
-            putAside(disk, damaged.path());
-            disk.forceDirectory(directory);
+    public void putAside(Snapshot damaged) throws IOException {
+        synchronized (naming) {
+            if (forget(damaged) && disk.list(directory).contains(nameOf(damaged.path()))) {
+                putAside(disk, damaged.path());
+                disk.forceDirectory(directory);
+            }
         }
+    }
+
+    private synchronized boolean forget(Snapshot snapshot) {
+        return kept.remove(snapshot);
     }
 
     private static void putAside(Disk disk, Path path) throws IOException {
@@ -99,11 +146,22 @@ public final class SnapshotDirectory {
         return String.valueOf(path.getFileName());
     }
 
-    /// Removes the oldest snapshots beyond the number to keep.
-    synchronized void prune(Retention retention) throws IOException {
-        while (retention.isTooManySnapshots(kept.size())) {
-            disk.delete(kept.removeFirst().path());
+    /// Removes the oldest snapshots beyond the number and size to keep.
+    ///
+    /// @param pinned the indices of snapshots to keep in addition
+    void prune(Retention retention, List<Long> pinned) throws IOException {
+        for (Snapshot unwanted : takeUnwanted(retention, pinned)) {
+            disk.delete(unwanted.path());
         }
+    }
+
+    private synchronized List<Snapshot> takeUnwanted(Retention retention, List<Long> pinned) {
+        int wanted = retention.snapshotsToKeep(
+                kept.reversed().stream().map(Snapshot::length).toList());
+        List<Snapshot> unwanted = new ArrayList<>(kept.subList(0, kept.size() - wanted));
+        unwanted.removeIf(snapshot -> pinned.contains(snapshot.meta().index()));
+        kept.removeAll(unwanted);
+        return unwanted;
     }
 
     private Path path(SnapshotMeta meta, String suffix) {

@@ -9,12 +9,17 @@ import java.util.zip.CRC32C;
 /// The beginning of a snapshot file, big-endian: magic, format, cluster id, index, term, members, length of
 /// the payload, CRC32C of all these.
 ///
+/// Format 1 has 32 bits for the length and for each of the two member counts. Format 2 has 64 bits for the length
+/// and 16 for each count, so both are equally long, and the format can be chosen after the payload is written.
+/// Format 2 is written only when the length needs it, so that earlier releases can read all other snapshots.
+///
 /// @param payloadLength the size of the following state in bytes
-record SnapshotHeader(SnapshotMeta meta, int payloadLength) {
+record SnapshotHeader(SnapshotMeta meta, long payloadLength) {
     static final int LARGEST = 1 << 16;
 
     private static final long MAGIC = 0x4d75_7374_6572_5321L; // "MusterS!"
-    private static final int FORMAT = 1;
+    private static final int NARROW = 1;
+    private static final int WIDE = 2;
     private static final int SMALLEST = 72;
 
     /// The size of the header in bytes.
@@ -24,18 +29,27 @@ record SnapshotHeader(SnapshotMeta meta, int payloadLength) {
 
     ByteBuffer encode(long clusterId) {
         SnapshotMeta.Group group = meta.group();
+        boolean wide = payloadLength > Integer.MAX_VALUE;
         ByteBuffer header = ByteBuffer.allocate(length(group))
                 .putLong(MAGIC)
-                .putInt(FORMAT)
+                .putInt(wide ? WIDE : NARROW)
                 .putLong(clusterId)
                 .putLong(meta.index())
                 .putLong(meta.term())
-                .putLong(group.sinceIndex())
-                .putInt(group.members().size())
-                .putInt(group.voters().size());
+                .putLong(group.sinceIndex());
+        if (wide) {
+            header.putShort((short) group.members().size())
+                    .putShort((short) group.voters().size());
+        } else {
+            header.putInt(group.members().size()).putInt(group.voters().size());
+        }
         group.members().forEach(header::putLong);
         group.voters().forEach(header::putLong);
-        header.putInt(payloadLength);
+        if (wide) {
+            header.putLong(payloadLength);
+        } else {
+            header.putInt((int) payloadLength);
+        }
         return header.putInt(checksum(header.slice(0, header.position()))).flip();
     }
 
@@ -46,7 +60,9 @@ record SnapshotHeader(SnapshotMeta meta, int payloadLength) {
         if (bytes.limit() < SMALLEST || bytes.getLong() != MAGIC) {
             throw new Damaged("is not a snapshot");
         }
-        if (bytes.getInt() != FORMAT) {
+        int format = bytes.getInt();
+        boolean wide = format == WIDE;
+        if (format != NARROW && !wide) {
             throw new Damaged("has a format that this release does not read");
         }
         if (bytes.getLong() != clusterId) {
@@ -55,13 +71,13 @@ record SnapshotHeader(SnapshotMeta meta, int payloadLength) {
         long index = bytes.getLong();
         long term = bytes.getLong();
         long sinceIndex = bytes.getLong();
-        int members = bytes.getInt();
-        int voters = bytes.getInt();
-        if (members < 0 || voters < 0 || (members + voters) * 8L + 8 > bytes.remaining()) {
+        int members = wide ? bytes.getShort() : bytes.getInt();
+        int voters = wide ? bytes.getShort() : bytes.getInt();
+        if (members < 0 || voters < 0 || ((long) members + voters) * 8 + (wide ? 12 : 8) > bytes.remaining()) {
             throw new Damaged("is damaged at offset " + bytes.position());
         }
         SnapshotMeta.Group group = new SnapshotMeta.Group(sinceIndex, ids(bytes, members), ids(bytes, voters));
-        int payloadLength = bytes.getInt();
+        long payloadLength = wide ? bytes.getLong() : bytes.getInt();
         int checked = bytes.position();
         if (bytes.getInt() != checksum(bytes.slice(0, checked))) {
             throw new Damaged("is damaged in its first " + checked + " bytes");

@@ -5,6 +5,8 @@ import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,6 +14,7 @@ import org.slf4j.LoggerFactory;
 public final class Storage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
     private static final long SPARE_BYTES = 1 << 20;
+    private static final int REPLAY_BYTES = 1 << 20;
 
     private final MemberFiles files;
     private final WriteAheadLog log;
@@ -19,6 +22,7 @@ public final class Storage implements AutoCloseable {
     private volatile Recovered recovered;
     private final Retention retention;
     private final FreeSpace freeSpace;
+    private final List<Pin> pins = new CopyOnWriteArrayList<>();
 
     private Storage(
             MemberFiles files,
@@ -37,17 +41,32 @@ public final class Storage implements AutoCloseable {
 
     /// The state that was recovered when the storage was opened.
     ///
-    /// @param vote the member's term, and its vote in that term
+    /// @param votes the member's terms and votes, oldest first; all of them while it has no entries or snapshot
     /// @param snapshot the snapshot to start from; empty to start from nothing
-    /// @param entries the entries after the snapshot, without a gap
+    /// @param entries the end of the log after the snapshot, with all entries that may be uncommitted; earlier
+    ///     ones stay on the disk, because they may be as large as the state, see [#replay]
     /// @param committed the index up to which they are known to be committed
     /// @param lacking whether the member was stopped before it had received the whole log, see [#setLacking]
     public record Recovered(
-            LogRecord.Vote vote,
+            List<LogRecord.Vote> votes,
             Optional<Snapshot> snapshot,
             List<LogRecord.Entry> entries,
             long committed,
-            boolean lacking) {}
+            boolean lacking) {
+        /// The member's term, and its vote in that term.
+        public LogRecord.Vote vote() {
+            return LogRecord.Vote.last(votes);
+        }
+
+        /// The index before the first of `entries`.
+        public long entriesAfter() {
+            return entries.isEmpty() ? snapshotIndex() : entries.getFirst().index() - 1;
+        }
+
+        private long snapshotIndex() {
+            return snapshot.map(found -> found.meta().index()).orElse(0L);
+        }
+    }
 
     /// Reads the stored state and prepares to continue from it.
     ///
@@ -72,20 +91,15 @@ public final class Storage implements AutoCloseable {
                         snapshotIndex, snapshot.orElseThrow().meta().term()));
                 log.flush();
             }
+            Recovered recovered = new Recovered(
+                    contents.votes(), snapshot, contents.entries(), contents.committed(), files.isLacking());
             LOG.info(
                     "log read dir={} term={} snapshotIndex={} entries={}",
                     files.wal(),
-                    contents.vote().term(),
+                    recovered.vote().term(),
                     snapshotIndex,
-                    contents.entries().size());
-            return new Storage(
-                    files,
-                    disk,
-                    retention,
-                    log,
-                    snapshots,
-                    new Recovered(
-                            contents.vote(), snapshot, contents.entries(), contents.committed(), files.isLacking()));
+                    Math.max(0, contents.lastIndex() - snapshotIndex));
+            return new Storage(files, disk, retention, log, snapshots, recovered);
         } catch (IOException e) {
             throw new UnusableDataDir("cannot read the log in " + files.wal() + ": " + Reason.of(e), e);
         }
@@ -102,6 +116,25 @@ public final class Storage implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("cannot save the members in the data directory: {}", Reason.of(e));
         }
+    }
+
+    /// Prevents later starts of builds that do not support this cluster version. After a failure, such a build
+    /// still stops at the first entry or snapshot that it cannot read.
+    public void requireVersion(int clusterVersion) {
+        try {
+            files.requireVersion(clusterVersion);
+        } catch (IOException e) {
+            LOG.warn("cannot save the cluster version in the data directory: {}", Reason.of(e));
+        }
+    }
+
+    /// The saved history; empty when none was saved.
+    public Optional<History> history() {
+        return files.history();
+    }
+
+    public void saveHistory(History history) throws IOException {
+        files.saveHistory(history);
     }
 
     /// Prevents every later start from this data.
@@ -129,10 +162,21 @@ public final class Storage implements AutoCloseable {
         return recovered;
     }
 
+    /// Passes on all recovered entries after the snapshot, including those that stayed on the disk.
+    public void replay(Consumer<LogRecord.Entry> to) throws IOException {
+        Recovered all = recovered;
+        for (long next = all.snapshotIndex() + 1; next <= all.entriesAfter(); ) {
+            List<LogRecord.Entry> some = log.read(next, all.entriesAfter(), REPLAY_BYTES);
+            some.forEach(to);
+            next += some.size();
+        }
+        all.entries().forEach(to);
+    }
+
     /// Releases the recovered entries, which the engine has taken over.
     public void forgetRecoveredEntries() {
         Recovered all = recovered;
-        recovered = new Recovered(all.vote(), all.snapshot(), List.of(), all.committed(), all.lacking());
+        recovered = new Recovered(all.votes(), all.snapshot(), List.of(), all.committed(), all.lacking());
     }
 
     public WriteAheadLog log() {
@@ -162,10 +206,46 @@ public final class Storage implements AutoCloseable {
         return snapshots.begin(meta);
     }
 
+    /// Continues to write the snapshot with this content where an earlier draft ended, also one of an earlier
+    /// process. Reads the bytes that are there. The caller compares the checksum before it saves the draft.
+    ///
+    /// @param checksum see [Snapshot#checksum]
+    public SnapshotDraft resume(SnapshotMeta meta, long length, int checksum) throws IOException {
+        return snapshots.resume(meta, length, checksum);
+    }
+
+    /// Protects the entries from this index on, and the snapshot at exactly this index, from pruning.
+    public Pin pin(long index) {
+        Pin pin = new Pin(index);
+        pins.add(pin);
+        return pin;
+    }
+
+    /// The protection of data that another member is receiving. It ends with the process, and is ignored when the
+    /// disk is short of space. May be used from any thread.
+    public final class Pin implements AutoCloseable {
+        private volatile long index;
+
+        private Pin(long index) {
+            this.index = index;
+        }
+
+        /// Moves the pin to a later index.
+        public void advance(long later) {
+            index = later;
+        }
+
+        /// Releases the data. It is pruned after the next snapshot.
+        @Override
+        public void close() {
+            pins.remove(this);
+        }
+    }
+
     /// Makes a snapshot durable, then removes older snapshots and unneeded segments.
     public Snapshot save(SnapshotDraft draft) throws IOException {
         Snapshot saved = snapshots.add(draft);
-        prune(retention);
+        prune(retention, pins.stream().map(pin -> pin.index).toList());
         return saved;
     }
 
@@ -176,18 +256,18 @@ public final class Storage implements AutoCloseable {
 
     /// The free bytes that the next segment and the next snapshot need.
     public long wantedBytes() {
-        long snapshot = snapshots.newest().map(Snapshot::length).orElse(0);
+        long snapshot = snapshots.newest().map(Snapshot::length).orElse(0L);
         return log.nextSegmentBytes() + snapshot + SPARE_BYTES;
     }
 
-    /// Removes all files that are only kept for the configured retention, because the disk is short of space.
+    /// Removes all files that are only kept for the configured retention or a pin, because the disk is short of space.
     public void pruneToWhatIsNeeded() throws IOException {
-        prune(retention.whenShort());
+        prune(retention.whenShort(), List.of());
     }
 
-    private void prune(Retention kept) throws IOException {
-        snapshots.prune(kept);
-        log.pruneThrough(snapshots.unneededThrough(), kept);
+    private void prune(Retention kept, List<Long> pinned) throws IOException {
+        snapshots.prune(kept, pinned);
+        log.pruneThrough(pinned.stream().map(index -> index - 1).reduce(snapshots.unneededThrough(), Math::min), kept);
     }
 
     @Override

@@ -30,9 +30,20 @@ public final class TakenOverDir {
     }
 
     /// The directory to use in place of `dataDir`; `dataDir` itself when it was not taken over.
+    ///
+    /// @throws UnusableDataDir when a backup was put in place of etcd's files, where it would be ignored
     static Path home(Path dataDir) {
         Path beside = dataDir.resolve(NAME);
-        return Files.exists(MemberDir.in(beside)) ? beside : dataDir;
+        if (!Files.exists(MemberDir.in(beside))) {
+            return dataDir;
+        }
+        Optional<Path> other = MemberDir.identity(dataDir);
+        if (other.isPresent()) {
+            throw new UnusableDataDir("data directory " + dataDir + " holds two members: one in "
+                    + other.get().getParent() + ", such as a restored backup, and one in " + beside
+                    + ", which was taken over from etcd; to start from the backup, move " + beside + " away");
+        }
+        return beside;
     }
 
     /// The directory of our log, where the other etcd's own log is in `walDir`.

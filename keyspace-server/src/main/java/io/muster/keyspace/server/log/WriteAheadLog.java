@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 /// The write-ahead log of one member: a sequence of records in segment files of allocated blocks.
 ///
 /// [#append] collects records, and [#flush] writes them to the disk together, with one fsync. Both belong to
-/// one thread; [#pruneThrough] may be called from another. After any `IOException`, the log's state is
+/// one thread; [#pruneThrough] and [#read] may be called from another. After any `IOException`, the log's state is
 /// unknown: the caller must not use it again, and must not acknowledge anything.
 public final class WriteAheadLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
@@ -31,6 +31,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final MemberIdentity identity;
     private final SegmentSizes sizes;
     private final SegmentAllocator next;
+    private final EntryIndex entries;
 
     // Closed segments, oldest first, for pruning. They are their own lock.
     private final List<ClosedSegment> closed;
@@ -62,7 +63,8 @@ public final class WriteAheadLog implements AutoCloseable {
         this.sizes = sizes;
         this.next = new SegmentAllocator(directory, disk);
         this.closed = new ArrayList<>(contents.closed());
-        this.vote = contents.vote();
+        this.entries = contents.index();
+        this.vote = LogRecord.Vote.last(contents.votes());
         this.lastIndex = contents.lastIndex();
         this.highestIndex = lastIndex;
         next.removeLeftOver();
@@ -135,7 +137,9 @@ public final class WriteAheadLog implements AutoCloseable {
         if (batch.remaining() < size) {
             grow(size);
         }
+        int start = position + batch.position();
         RecordCodec.write(batch, record, position);
+        entries.add(record, path, start, start + size);
         switch (record) {
             case LogRecord.Entry entry -> lastIndex = entry.index();
             case LogRecord.Vote newest -> vote = newest;
@@ -155,6 +159,7 @@ public final class WriteAheadLog implements AutoCloseable {
         file.write(batch.flip(), position);
         file.force();
         position += size;
+        entries.flushed();
         if (justClosed != null) {
             synchronized (closed) {
                 closed.add(justClosed);
@@ -170,8 +175,28 @@ public final class WriteAheadLog implements AutoCloseable {
         }
     }
 
+    /// Reads consecutive flushed entries from the disk: the first, and more while their payloads fit `maxBytes`.
+    ///
+    /// @param through the last entry wanted; it must be committed, so that it cannot be truncated
+    /// @throws IOException when the entries are pruned, not flushed or damaged; the log remains usable
+    public List<LogRecord.Entry> read(long from, long through, int maxBytes) throws IOException {
+        return new EntryReader(disk, entries, from, maxBytes).readThrough(through);
+    }
+
+    /// The first entry that [#read] finds. After a start, it follows the newest snapshot, because earlier entries
+    /// may differ from those that a received snapshot was made of. May be called from any thread.
+    public long firstIndex() {
+        return entries.after() + 1;
+    }
+
+    /// About the size of the log from this entry on. May be called from any thread.
+    public long bytesFrom(long index) {
+        return entries.bytesFrom(index);
+    }
+
     /// Removes segments without an entry above `index`, beyond the number to keep.
     public void pruneThrough(long index, Retention retention) throws IOException {
+        entries.forgetThrough(index);
         List<ClosedSegment> unneeded = new ArrayList<>();
         synchronized (closed) {
             while (!closed.isEmpty()

@@ -12,6 +12,9 @@
 /// - Snapshots are written aside, forced and renamed. At least two are kept, with the log from the older one
 ///   on, so a damaged one can be skipped. Each block has a checksum in memory, so damage does not spread to
 ///   other members.
+/// - The state and the log after it may be larger than the heap. Lengths and offsets in snapshots have 64 bits, and
+///   committed entries are read from the segments (`EntryIndex`, `EntryReader`). A pin keeps what another member is
+///   receiving, and the receiver can resume its draft.
 @NullMarked
 package io.muster.keyspace.server.log;
 

@@ -22,8 +22,8 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The first member of a cluster that starts with the state of another one. It has new ids, so the two
-/// clusters never mix.
+/// The first member of a cluster that starts with the state of another one. Its IDs are random for a backup, and
+/// follow from the initial members and the token for a snapshot, as in etcd.
 public final class NewCluster {
     private final MemberInfo self;
     private final MemberIdentity identity;
@@ -62,6 +62,18 @@ public final class NewCluster {
         MemberInfo self = InitialCluster.member(former.name(), former.peerUrls(), token);
         InitialCluster cluster = new InitialCluster(List.of(self));
         return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self), backup.origin());
+    }
+
+    /// The same member with the origin that a snapshot file names, if it names one.
+    ///
+    /// @throws IllegalArgumentException when the text is not understood
+    public NewCluster withOrigin(String text) {
+        Optional<EtcdOrigin> named = EtcdOrigin.parse(text);
+        if (named.isEmpty() && !text.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "the snapshot describes its origin in an unknown format; restore it with the release that saved it");
+        }
+        return new NewCluster(self, identity, named);
     }
 
     public MemberInfo self() {
@@ -111,7 +123,8 @@ public final class NewCluster {
                 image.root().without(Backup.MACHINES),
                 image.members(),
                 image.history(),
-                image.access());
+                image.access(),
+                image.cluster());
     }
 
     private static List<Path> files(Path directory, int depth) throws IOException {

@@ -22,6 +22,12 @@ public interface ClusterView {
     /// Records that the other members have removed this one.
     void thisMemberIsGone();
 
+    /// The cluster version, as far as this member has applied the log.
+    int version();
+
+    /// The highest cluster version that this member supports.
+    int supportedVersion();
+
     Keyspace keyspace();
 
     /// The users, the roles and the state of access control.

@@ -25,6 +25,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     private static final long PAUSE_NANOS = LinkAcknowledgements.PAUSE.toNanos();
 
     private final LinkAcceptor acceptor;
+    private final FrameReceiver receiver;
     private final Callback readable = new WhenReadable();
     private final AtomicBoolean answering = new AtomicBoolean();
     private ByteBuffer buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
@@ -35,6 +36,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     InboundLink(EndPoint endPoint, Executor executor, LinkAcceptor acceptor) {
         super(endPoint, executor);
         this.acceptor = acceptor;
+        this.receiver = acceptor.newReceiver();
     }
 
     boolean hasHello() {
@@ -113,7 +115,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
                 speaks = true;
                 acceptor.speaks(from.from(), this);
             }
-            acceptor.received(from.from(), buffer.slice(start, length));
+            acceptor.received(from.from(), buffer.slice(start, length), receiver);
         }
         if (!buffer.hasRemaining() && buffer.capacity() > 16 * USUAL_BUFFER) {
             buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
@@ -126,7 +128,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         if (objection.isEmpty()) {
             acceptor.welcomed(from.from(), this);
             acknowledgedAt = System.nanoTime();
-            answer(new byte[] {Hello.WELCOME, LinkAcknowledgements.ACKNOWLEDGEMENT});
+            answer(new byte[] {Hello.WELCOME, acceptor.acknowledgement()});
             return true;
         }
         LOG.warn("peer link refused peer={} reason=\"it {}\"", peer(), objection);
@@ -145,7 +147,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         long now = System.nanoTime();
         if (hello != null && now - acknowledgedAt >= PAUSE_NANOS) {
             acknowledgedAt = now;
-            answer(new byte[] {LinkAcknowledgements.ACKNOWLEDGEMENT});
+            answer(new byte[] {acceptor.acknowledgement()});
         }
     }
 

@@ -41,6 +41,10 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         return peers.objection(hello);
     }
 
+    byte acknowledgement() {
+        return LinkAcknowledgements.announcing(peers.supportedVersion());
+    }
+
     boolean isGone(Hello hello) {
         return peers.isGone(hello);
     }
@@ -69,7 +73,11 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         open.computeIfPresent(from, (_, links) -> links.remove(link) && links.isEmpty() ? null : links);
     }
 
-    void received(long from, ByteBuffer frame) {
-        peers.received(from, frame);
+    FrameReceiver newReceiver() {
+        return peers.newReceiver();
+    }
+
+    void received(long from, ByteBuffer frame, FrameReceiver receiver) {
+        peers.received(from, frame, receiver);
     }
 }

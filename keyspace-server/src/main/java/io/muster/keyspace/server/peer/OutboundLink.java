@@ -39,21 +39,34 @@ final class OutboundLink implements AutoCloseable {
     private final LinkDialer dialler;
     private final Supplier<List<String>> peerUrls;
     private final Duration patience;
+    private final Runnable onVersion;
+    private final Supplier<@Nullable Greeting> greeting;
     private final Selector selector;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
     private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private @Nullable LinkChannel wire;
+    private @Nullable Greeting greeted;
     private LinkAcknowledgements acknowledgements;
     private volatile boolean connected;
-    private volatile byte acknowledgement;
+    private volatile int version;
     private volatile boolean closed;
     private final Set<String> faults = new HashSet<>();
 
     /// @param peerUrls the addresses to connect to, requested for each attempt
     /// @param patience how long an expected acknowledgement may take before the link connects again
-    OutboundLink(long peer, LinkDialer dialler, Supplier<List<String>> peerUrls, Duration patience) throws IOException {
+    /// @param onVersion called when a connection is up and its [#version] is known
+    OutboundLink(
+            long peer,
+            LinkDialer dialler,
+            Supplier<List<String>> peerUrls,
+            Duration patience,
+            Runnable onVersion,
+            Supplier<@Nullable Greeting> greeting)
+            throws IOException {
+        this.onVersion = onVersion;
+        this.greeting = greeting;
         this.peer = peer;
         this.dialler = dialler;
         this.peerUrls = peerUrls;
@@ -74,9 +87,9 @@ final class OutboundLink implements AutoCloseable {
         return connected;
     }
 
-    /// Whether the other side has shown that it understands all frames and entries of this build.
-    boolean isUnderstood() {
-        return acknowledgement >= LinkAcknowledgements.ACKNOWLEDGEMENT;
+    /// See [PeerLinks#versionOf].
+    int version() {
+        return version;
     }
 
     /// Sends a frame, with its length first. Returns false when it was dropped. Never blocks.
@@ -87,17 +100,8 @@ final class OutboundLink implements AutoCloseable {
             if (to == null || waitingBytes > WAITING_BYTES_MAX) {
                 return false;
             }
-            if (waiting.isEmpty()) {
-                to.write(frame);
-                acknowledgements.sent(System.nanoTime());
-            }
-            if (frame.hasRemaining()) {
-                waiting.add(frame);
-                waitingBytes += frame.remaining();
-                selector.wakeup();
-            } else if (!to.isSent()) {
-                selector.wakeup();
-            }
+            greet(to);
+            write(to, frame);
             return true;
         } catch (IOException e) {
             selector.wakeup();
@@ -127,6 +131,33 @@ final class OutboundLink implements AutoCloseable {
             lock.unlock();
         }
         closeQuietly(open);
+    }
+
+    private void greet(LinkChannel to) throws IOException {
+        lock.lock();
+        try {
+            Greeting current = greeting.get();
+            if (current != null && !current.equals(greeted)) {
+                write(to, current.frame());
+                greeted = current;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void write(LinkChannel to, ByteBuffer frame) throws IOException {
+        if (waiting.isEmpty()) {
+            to.write(frame);
+            acknowledgements.sent(System.nanoTime());
+        }
+        if (frame.hasRemaining()) {
+            waiting.add(frame);
+            waitingBytes += frame.remaining();
+            selector.wakeup();
+        } else if (!to.isSent()) {
+            selector.wakeup();
+        }
     }
 
     private void run() {
@@ -160,19 +191,16 @@ final class OutboundLink implements AutoCloseable {
         LinkChannel dialled = dialler.dial(url);
         try {
             SelectionKey key = dialled.channel().register(selector, SelectionKey.OP_READ);
-            up(url, dialled);
             ByteBuffer answers = ByteBuffer.allocate(64);
+            // The first acknowledgement came with the welcome. If TLS has buffered it, the selector cannot tell.
+            boolean acknowledged = readAcknowledgements(dialled, answers);
+            up(url, dialled, acknowledged);
+            onVersion.run();
             while (!closed) {
+                greet(dialled);
                 selector.select(LOOK_MILLIS);
                 selector.selectedKeys().clear();
-                int count = key.isReadable() ? dialled.read(answers.clear()) : 0;
-                if (count < 0) {
-                    throw new EOFException("it closed the connection");
-                }
-                if (count > 0) {
-                    acknowledgement = answers.get(count - 1);
-                }
-                if (isDeaf(count > 0)) {
+                if (isDeaf(key.isReadable() && readAcknowledgements(dialled, answers))) {
                     // Unsent bytes of this connection must not arrive after those of the next one.
                     dialled.channel().setOption(StandardSocketOptions.SO_LINGER, 0);
                     dialled.channel().close();
@@ -186,6 +214,18 @@ final class OutboundLink implements AutoCloseable {
         } finally {
             closeQuietly(dialled);
         }
+    }
+
+    // Returns whether there were any.
+    private boolean readAcknowledgements(LinkChannel from, ByteBuffer buffer) throws IOException {
+        int count = from.read(buffer.clear());
+        if (count < 0) {
+            throw new EOFException("it closed the connection");
+        }
+        if (count > 0) {
+            version = LinkAcknowledgements.versionIn(buffer.get(count - 1));
+        }
+        return count > 0;
     }
 
     private boolean isDeaf(boolean received) {
@@ -222,11 +262,15 @@ final class OutboundLink implements AutoCloseable {
         }
     }
 
-    private void up(String url, LinkChannel dialled) {
+    private void up(String url, LinkChannel dialled, boolean acknowledged) {
         lock.lock();
         try {
             wire = dialled;
+            greeted = null;
             acknowledgements = new LinkAcknowledgements(patience);
+            if (acknowledged) {
+                acknowledgements.received(System.nanoTime());
+            }
             connected = true;
         } finally {
             lock.unlock();
@@ -240,6 +284,7 @@ final class OutboundLink implements AutoCloseable {
         try {
             wire = null;
             connected = false;
+            version = 0;
             waiting.clear();
             waitingBytes = 0;
         } finally {

@@ -54,6 +54,7 @@ final class PeerHttp extends EntryHandler {
         PeerHttp http = new PeerHttp(settings, routes, usage, api);
         routes.add(open("/members"), exchange -> {
             exchange.response().getHeaders().put(RunningCluster.FOUNDERS_HEADER, http.founders());
+            exchange.response().getHeaders().put(RunningCluster.VERSION_HEADER, http.cluster.version());
             http.send(exchange, PeerHttp::writeMembers);
         });
         routes.add(open("/version"), exchange -> http.send(exchange, (out, _) -> writeVersion(out)));

@@ -22,9 +22,9 @@ public interface PeerLinks extends AutoCloseable {
     /// Whether there is a connection to send on.
     boolean isConnected(long to);
 
-    /// Whether the member has shown that it understands all frames and entries of this build. An older build
-    /// never does.
-    boolean isUnderstood(long by);
+    /// The highest cluster version that the member supports, as announced on the current connection. It is 0
+    /// without a connection, and for builds older than cluster version 1.
+    int versionOf(long member);
 
     @Override
     void close();

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,9 +81,9 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
-    public boolean isUnderstood(long by) {
-        OutboundLink link = links.get(by);
-        return link != null && link.isUnderstood();
+    public int versionOf(long member) {
+        OutboundLink link = links.get(member);
+        return link == null ? 0 : link.version();
     }
 
     @Override
@@ -108,9 +109,17 @@ public final class SocketLinks implements PeerLinks {
         if (settings.cluster().isGone(hello.from())) {
             return "has been permanently removed from the cluster";
         }
+        if (isOutdated(hello.from())) {
+            return "does not support cluster version " + settings.cluster().version()
+                    + "; upgrade Muster on it, and do not set --max-cluster-version below that";
+        }
         return welcome(hello)
                 ? ""
                 : "is member " + Long.toHexString(hello.from()) + ", which the cluster does not know";
+    }
+
+    int supportedVersion() {
+        return settings.cluster().supportedVersion();
     }
 
     boolean isGone(Hello hello) {
@@ -118,10 +127,19 @@ public final class SocketLinks implements PeerLinks {
                 && settings.cluster().isGone(hello.from());
     }
 
-    void received(long from, ByteBuffer frame) {
+    FrameReceiver newReceiver() {
+        return receiver.forConnection();
+    }
+
+    void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
+        ByteBuffer greeting = Greeting.contentOf(frame);
+        if (greeting != null) {
+            ofConnection.onGreeting(from, greeting);
+            return;
+        }
         traffic.received(from, 4 + frame.remaining());
         if (links.containsKey(from) && filter.passes(from, settings.selfId())) {
-            receiver.onFrame(from, frame);
+            ofConnection.onFrame(from, frame);
         }
     }
 
@@ -136,6 +154,18 @@ public final class SocketLinks implements PeerLinks {
             back.nudge();
         }
         return true;
+    }
+
+    private boolean isOutdated(long id) {
+        int version = settings.cluster().version();
+        return version > ClusterRecord.FIRST_VERSION && isConnected(id) && versionOf(id) < version;
+    }
+
+    // A hello has no version, so the member was accepted. When it connects again, it is told the remedy.
+    private void closeIfOutdated(long id) {
+        if (isOutdated(id)) {
+            acceptor.close(id);
+        }
     }
 
     private long strangers() {
@@ -166,7 +196,13 @@ public final class SocketLinks implements PeerLinks {
                     () -> hello(id),
                     verdict -> removal.received(id, verdict),
                     settings.port().calling());
-            return new OutboundLink(id, dialler, () -> peerUrls(id), settings.patience());
+            return new OutboundLink(
+                    id,
+                    dialler,
+                    () -> peerUrls(id),
+                    settings.patience(),
+                    () -> closeIfOutdated(id),
+                    receiver::greeting);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
         }

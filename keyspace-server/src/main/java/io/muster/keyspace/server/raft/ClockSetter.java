@@ -2,9 +2,7 @@ package io.muster.keyspace.server.raft;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.server.raft.engine.MemberRole;
-import io.muster.keyspace.server.raft.engine.Outbox;
 import io.muster.keyspace.server.raft.engine.RaftEngine;
-import java.time.Duration;
 import java.time.Instant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,28 +12,25 @@ import org.slf4j.LoggerFactory;
 final class ClockSetter {
     private static final Logger LOG = LoggerFactory.getLogger(ClockSetter.class);
 
-    // A member whose build does not know this entry stops at it. Members that have been silent for longer
-    // are not waited for.
-    private static final Duration ABSENCE = Duration.ofMinutes(1);
-
-    private final long self;
     private final RaftEngine engine;
-    private final Outbox outbox;
+    private final VersionRaiser versions;
     private final ReplicatedKeyspace keyspace;
     private final LogClock clock;
     private volatile boolean underWay;
 
-    ClockSetter(long self, RaftEngine engine, Outbox outbox, ReplicatedKeyspace keyspace, LogClock clock) {
-        this.self = self;
+    ClockSetter(RaftEngine engine, VersionRaiser versions, ReplicatedKeyspace keyspace, LogClock clock) {
         this.engine = engine;
-        this.outbox = outbox;
+        this.versions = versions;
         this.keyspace = keyspace;
         this.clock = clock;
     }
 
     /// Call often, on the engine's thread.
     void tick() {
-        if (clock.differs() && !underWay && engine.status().role() == MemberRole.LEADER && everybodyUnderstands()) {
+        if (clock.differs()
+                && !underWay
+                && engine.status().role() == MemberRole.LEADER
+                && versions.allSupportFirstVersion()) {
             underWay = true;
             Instant time = clock.correct();
             LOG.info("the log's clock is set from={} to={}", clock.now(), time);
@@ -44,10 +39,5 @@ final class ClockSetter {
                 underWay = false;
             });
         }
-    }
-
-    private boolean everybodyUnderstands() {
-        return engine.group().members().stream()
-                .allMatch(member -> member == self || outbox.isUnderstood(member) || engine.isSilent(member, ABSENCE));
     }
 }

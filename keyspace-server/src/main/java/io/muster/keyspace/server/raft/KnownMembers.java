@@ -23,6 +23,7 @@ import java.util.function.Supplier;
 /// the members at the first start.
 final class KnownMembers implements ClusterView {
     private final MemberIdentity identity;
+    private final int supportedVersion;
     private final Store store;
     private final Supplier<Group> group;
     private final Keyspace keyspace;
@@ -33,6 +34,7 @@ final class KnownMembers implements ClusterView {
 
     KnownMembers(
             MemberIdentity identity,
+            int supportedVersion,
             Store store,
             Supplier<Group> group,
             Keyspace keyspace,
@@ -44,6 +46,7 @@ final class KnownMembers implements ClusterView {
         this.leaderId = leaderId;
         this.change = change;
         this.identity = identity;
+        this.supportedVersion = supportedVersion;
         this.store = store;
         this.group = group;
     }
@@ -82,6 +85,16 @@ final class KnownMembers implements ClusterView {
     @Override
     public void thisMemberIsGone() {
         gone.complete(null);
+    }
+
+    @Override
+    public int version() {
+        return store.cluster().version();
+    }
+
+    @Override
+    public int supportedVersion() {
+        return supportedVersion;
     }
 
     @Override

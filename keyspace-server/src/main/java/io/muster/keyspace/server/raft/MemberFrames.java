@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 record MemberFrames(
         MicroRaftEngine engine,
         ReplicatedKeyspace keyspace,
-        CorruptionCheck corruption,
+        DataChecks checks,
         DiskSpaceWatch space,
         MemoryWatch memory) {
     /// @throws IllegalArgumentException when the frame is malformed
@@ -20,7 +20,7 @@ record MemberFrames(
                 case FrameKind.MESSAGE -> engine.receive(from, frame);
                 case FrameKind.SLOW_DISK_HEARTBEAT -> engine.receiveHeartbeat(from, frame.getInt());
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
-                case FrameKind.CHECKSUM -> corruption.received(from, frame);
+                case FrameKind.CHECKSUM -> checks.received(from, frame);
                 default -> keyspace.receive(from, kind, frame);
             }
         } catch (BufferUnderflowException e) {

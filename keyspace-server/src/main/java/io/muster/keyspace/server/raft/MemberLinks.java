@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.raft;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.peer.FrameReceiver;
 import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.peer.PeerNetwork;
@@ -8,11 +9,21 @@ import io.muster.keyspace.server.peer.PeerSettings;
 import io.muster.keyspace.server.raft.engine.Outbox;
 import java.nio.ByteBuffer;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A member's links to the other members. They open after the engine exists; frames sent earlier are lost.
+///
+/// A member that does not support the cluster version counts as disconnected, so it gets nothing that it cannot
+/// read and does not join the Raft group.
 final class MemberLinks implements Outbox {
+    private final IntSupplier clusterVersion;
     private volatile @Nullable PeerLinks links;
+    private volatile Set<Long> excluded = Set.of();
+
+    MemberLinks(IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
+    }
 
     void open(PeerNetwork network, PeerSettings settings, FrameReceiver receiver, MeterRegistry meters) {
         links = network.connect(settings, receiver, meters);
@@ -26,6 +37,17 @@ final class MemberLinks implements Outbox {
         }
     }
 
+    /// Treats exactly these members as disconnected, because they belong to other histories.
+    void exclude(Set<Long> members) {
+        excluded = members;
+    }
+
+    /// Whether there is a connection, even to a member that counts as disconnected.
+    boolean isUp(long member) {
+        PeerLinks open = links;
+        return open != null && open.isConnected(member);
+    }
+
     void close() {
         PeerLinks open = links;
         if (open != null) {
@@ -36,18 +58,27 @@ final class MemberLinks implements Outbox {
     @Override
     public boolean send(long to, ByteBuffer frame) {
         PeerLinks open = links;
-        return open != null && open.send(to, frame);
+        return open != null && isAdmitted(to) && open.send(to, frame);
     }
 
     @Override
     public boolean isConnected(long to) {
         PeerLinks open = links;
-        return open != null && open.isConnected(to);
+        return open != null && open.isConnected(to) && isAdmitted(to);
     }
 
     @Override
-    public boolean isUnderstood(long by) {
+    public int versionOf(long member) {
         PeerLinks open = links;
-        return open != null && open.isUnderstood(by);
+        return open == null || isExcluded(member) ? 0 : open.versionOf(member);
+    }
+
+    private boolean isAdmitted(long member) {
+        int version = clusterVersion.getAsInt();
+        return version == ClusterRecord.FIRST_VERSION ? !isExcluded(member) : versionOf(member) >= version;
+    }
+
+    private boolean isExcluded(long member) {
+        return !excluded.isEmpty() && excluded.contains(member);
     }
 }

@@ -6,6 +6,7 @@ import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.SnapshotContent;
@@ -28,6 +29,9 @@ public interface MemberView {
     String name();
 
     long clusterId();
+
+    /// The cluster version and the history ID, as far as this member has applied the log.
+    ClusterRecord cluster();
 
     /// The keyspace as this member serves it: writes and linearizable reads go through the group.
     Keyspace keyspace();
@@ -73,6 +77,9 @@ public interface MemberView {
 
     /// How the disk serves this member, and why writes are refused, if they are.
     DiskReport disk();
+
+    /// The members whose data differs from this member's.
+    Divergence divergence();
 
     /// How long the Raft engine's thread has made no progress. Waiting for the disk, for a snapshot or for a quorum
     /// does not count.

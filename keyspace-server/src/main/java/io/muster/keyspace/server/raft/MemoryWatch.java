@@ -276,6 +276,9 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
                     Command.PublishMember _,
                     Command.ChangeMembers _,
                     Command.AsOf _,
+                    Command.BumpIndex _,
+                    Command.SetVersions _,
+                    Command.SetHistory _,
                     Command.Adopt _ -> false;
         };
     }

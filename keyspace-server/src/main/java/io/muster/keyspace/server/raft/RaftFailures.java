@@ -20,4 +20,12 @@ final class RaftFailures {
     static final Failure STOPPED = new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: server stopped", 0);
 
     private RaftFailures() {}
+
+    /// Some member might not be able to apply the command.
+    static Failure needsVersion(int version) {
+        return new Failure(
+                ErrorCode.RAFT_INTERNAL,
+                "etcdserver: request needs cluster version " + version + "; upgrade and start all members",
+                0);
+    }
 }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft;
 
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.Store;
 import java.time.Duration;
 
@@ -10,14 +11,35 @@ import java.time.Duration;
 /// @param snapshotCount the number of log entries applied between two snapshots
 /// @param watchHistory the number of past events that a watch can start from; members of a group may differ
 /// @param strictReconfigCheck whether to reject membership changes that could cost the quorum
+/// @param maxClusterVersion the highest cluster version that this member supports
+/// @param checks the timing of the checks for divergence
 public record RaftSettings(
-        Duration heartbeat, Duration election, int snapshotCount, int watchHistory, boolean strictReconfigCheck) {
+        Duration heartbeat,
+        Duration election,
+        int snapshotCount,
+        int watchHistory,
+        boolean strictReconfigCheck,
+        int maxClusterVersion,
+        CheckSettings checks) {
     /// The minimum number of heartbeats in an election timeout.
     public static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
     /// The settings of a server without flags.
     public static final RaftSettings DEFAULT =
             new RaftSettings(Duration.ofMillis(100), Duration.ofSeconds(1), 10_000, Store.DEFAULT_HISTORY_SIZE, false);
+
+    /// Settings that do not hold the cluster version back.
+    public RaftSettings(
+            Duration heartbeat, Duration election, int snapshotCount, int watchHistory, boolean strictReconfigCheck) {
+        this(
+                heartbeat,
+                election,
+                snapshotCount,
+                watchHistory,
+                strictReconfigCheck,
+                ClusterRecord.LATEST_VERSION,
+                CheckSettings.DEFAULT);
+    }
 
     public RaftSettings {
         if (heartbeat.toMillis() < 1) {

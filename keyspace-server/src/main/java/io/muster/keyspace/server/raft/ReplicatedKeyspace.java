@@ -24,12 +24,12 @@ import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.EntryCodec;
+import io.muster.keyspace.wire.StoreDigest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -57,7 +57,9 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     // Odd while a large snapshot is replacing the keyspace.
     private final AtomicInteger departures = new AtomicInteger();
-    private @Nullable CorruptionCheck corruption;
+    private final StoreDigest digest;
+    private final DigestLog digests = new DigestLog();
+    private @Nullable OwnHistory history;
     private @Nullable StoreImage known;
 
     /// @param patienceNanos how long a client's request waits for the group
@@ -72,6 +74,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
             Scheduler scheduler) {
         this.self = self;
         this.store = store;
+        this.digest = new StoreDigest(store);
         this.clock = clock;
         this.outbox = outbox;
         this.writes = new WriteQueue(new BatchCourier(), patienceNanos, electionNanos, scheduler);
@@ -79,16 +82,19 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         this.reads = new ReadQueue(new QuestionCourier(), this::read, patienceNanos, electionNanos, scheduler);
     }
 
-    /// Connects this replica to its engine, to the watches over disk space and memory, and to the
-    /// comparison with the other members. Call this first.
-    void servedBy(RaftEngine raft, DiskSpaceWatch spaceWatch, MemoryWatch memoryWatch, CorruptionCheck check) {
+    /// Connects this replica to its engine and to the watches over disk space and memory. Call this first.
+    void servedBy(RaftEngine raft, DiskSpaceWatch spaceWatch, MemoryWatch memoryWatch) {
         engine = raft;
         space = spaceWatch;
         memory = memoryWatch;
-        corruption = check;
     }
 
-    /// Makes the next call of [#restore] use this state, which is that of the snapshot, instead of reading it.
+    /// Shows each batch to the history before it is applied.
+    void belongsTo(OwnHistory own) {
+        history = own;
+    }
+
+    /// Makes the next call of [#load] use this state, which is that of the snapshot, instead of reading it.
     void knows(@Nullable StoreImage state) {
         known = state;
     }
@@ -100,8 +106,11 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         return (CompletableFuture<Outcome>) (CompletableFuture<?>) propose(command);
     }
 
-    /// Proposes any command. The future completes as that of [#submit].
+    /// Proposes any command that the cluster version allows. The future completes as that of [#submit].
     CompletableFuture<CommandOutcome> propose(Command command) {
+        if (command.clusterVersion() > store.cluster().version() && !(command instanceof Command.SetVersions)) {
+            return CompletableFuture.completedFuture(RaftFailures.needsVersion(command.clusterVersion()));
+        }
         Failure refusal = refusal();
         if (refusal == null && memory != null) {
             refusal = memory.refusal(command);
@@ -116,7 +125,14 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     public CompletableFuture<Outcome> get(Read read) {
         return switch (read.consistency()) {
             case LOCAL -> CompletableFuture.completedFuture(read(read));
-            case LINEARIZABLE -> reads.submit(read);
+            // The first entry after a restore bumps the index. A quorum read must not report the index before it.
+            case LINEARIZABLE ->
+                store.cluster().isRestorePending()
+                        ? propose(new Command.Expire())
+                                .thenCompose(outcome -> outcome instanceof Failure failure
+                                        ? CompletableFuture.completedFuture(failure)
+                                        : reads.submit(read))
+                        : reads.submit(read);
         };
     }
 
@@ -142,8 +158,12 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     @Override
     public void apply(Operation.Batch batch, long raftIndex) {
+        if (history != null) {
+            history.applying(batch, raftIndex);
+        }
         List<Command> commands = batch.takeCommands();
         List<CommandOutcome> outcomes = store.apply(new Entry(batch.time(), commands));
+        recordDigest(raftIndex);
         MemoryWatch watch = memory;
         if (watch != null) {
             watch.applied(batch.encoded().length);
@@ -174,8 +194,18 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     @Override
     public SnapshotContent snapshot(long raftIndex) {
         StoreImage image = store.image();
-        CorruptionCheck check = Objects.requireNonNull(corruption);
-        return out -> check.taken(raftIndex, StoreBytes.write(image, out));
+        return out -> StoreBytes.write(image, out);
+    }
+
+    /// Records the store's digest as that after the last applied entry. For the engine's thread.
+    void recordDigest(long raftIndex) {
+        if (!isEmptied()) {
+            digests.record(raftIndex, digest.compute());
+        }
+    }
+
+    DigestLog digests() {
+        return digests;
     }
 
     /// The state at the next tick. May be called from any thread; the future completes on the engine's
@@ -187,24 +217,37 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     }
 
     @Override
-    public void restore(InputStream snapshot, long length) throws IOException {
-        if (known != null) {
-            store.restore(known);
-            known = null;
-            clock.set(store.logTime());
-            return;
-        }
+    public int clusterVersion() {
+        return store.cluster().version();
+    }
+
+    @Override
+    public void makeRoom(long length) {
         // The heap need not have room for both the old and the new keyspace.
-        boolean large = length > Runtime.getRuntime().maxMemory() / 4;
-        if (large) {
+        if (length > Runtime.getRuntime().maxMemory() / 4) {
             departures.incrementAndGet();
             store.letGo();
         }
-        store.restore(StoreBytes.read(snapshot, length));
-        if (large) {
-            departures.incrementAndGet();
-        }
-        clock.set(store.logTime());
+    }
+
+    @Override
+    public Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException {
+        StoreImage image = known == null ? StoreBytes.read(snapshot, length) : known;
+        known = null;
+        return () -> {
+            store.restore(image);
+            if (isEmptied()) {
+                departures.incrementAndGet();
+            }
+            clock.set(store.logTime());
+            digests.clear();
+            recordDigest(raftIndex);
+        };
+    }
+
+    /// Whether the keys are dropped, to make room for those of a large snapshot.
+    boolean isEmptied() {
+        return departures.get() % 2 != 0;
     }
 
     /// Handles a frame that is not the engine's.
@@ -227,9 +270,9 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     /// Fails or repeats requests that have waited too long. Call often.
     void tick() {
-        for (var state = askedForState.poll(); state != null; state = askedForState.poll()) {
+        while (!askedForState.isEmpty() && !isEmptied()) {
             StoreImage image = store.image();
-            state.complete(out -> StoreBytes.write(image, out));
+            askedForState.remove().complete(out -> StoreBytes.write(image, out));
         }
         writes.tick();
         reads.tick();

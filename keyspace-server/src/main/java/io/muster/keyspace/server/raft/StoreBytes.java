@@ -12,12 +12,9 @@ final class StoreBytes {
     private StoreBytes() {}
 
     /// Writes a whole store.
-    ///
-    /// @return the checksum that [SnapshotCodec#encode(StoreImage, io.muster.keyspace.wire.ByteSink)]
-    ///     returns
-    static int write(StoreImage image, OutputStream to) throws IOException {
+    static void write(StoreImage image, OutputStream to) throws IOException {
         try {
-            return SnapshotCodec.encode(image, (bytes, offset, count) -> {
+            SnapshotCodec.encode(image, (bytes, offset, count) -> {
                 try {
                     to.write(bytes, offset, count);
                 } catch (IOException e) {

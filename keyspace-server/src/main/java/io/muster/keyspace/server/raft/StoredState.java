@@ -7,6 +7,7 @@ import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.SegmentSizes;
+import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.raft.engine.Operation;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// cluster start from it.
 public final class StoredState {
     private static final long FIRST_INDEX = 1;
-    private static final long FIRST_TERM = 1;
+    static final long FIRST_TERM = 1;
 
     // No member runs on this data, so no log waits while much is forced at once.
     private static final int UNFORCED_MAX = 64 << 20;
@@ -47,11 +48,11 @@ public final class StoredState {
                             StoreBytes.read(state, recovered.snapshot().get().length()));
                 }
             }
-            for (LogRecord.Entry entry : recovered.entries()) {
+            storage.replay(entry -> {
                 if (Operation.decode(entry.payload()) instanceof Operation.Batch batch) {
                     store.apply(new Entry(batch.time(), batch.takeCommands()));
                 }
-            }
+            });
             return store.image();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -64,11 +65,33 @@ public final class StoredState {
     /// @param dataDir is created, and must not have content
     /// @param walDir the directory of the log; null for a place below `dataDir`
     public static void found(Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image) {
+        try (Storage storage =
+                open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
+            found(storage, image);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /// Writes the same into an empty storage.
+    public static void found(Storage storage, StoreImage image) throws IOException {
         StoreImage begin = new StoreImage(
-                image.index(), image.logTime(), image.root(), ClusterMembers.NONE, image.history(), image.access());
-        List<Long> ids = identity.members().stream().map(member -> member.id()).toList();
+                image.index(),
+                image.logTime(),
+                image.root(),
+                ClusterMembers.NONE,
+                image.history(),
+                image.access(),
+                image.cluster().forNewCluster());
+        List<Long> ids =
+                storage.identity().members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta = new SnapshotMeta(FIRST_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
-        write(dataDir, walDir, identity, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
+        write(storage, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
+    }
+
+    /// Whether a log is as [#found] has left it.
+    static boolean isUnused(Snapshot snapshot, long lastIndex) {
+        return snapshot.meta().index() == FIRST_INDEX && lastIndex == FIRST_INDEX;
     }
 
     /// Creates a data directory with a snapshot, the log entries after it, and a vote.
@@ -83,17 +106,24 @@ public final class StoredState {
             StoreImage image,
             LogRecord.Vote vote,
             List<LogRecord.Entry> entries) {
-        try (Storage storage = open(dataDir, walDir, identity)) {
-            storage.save(meta, out -> StoreBytes.write(image, out));
-            storage.log().append(vote);
-            storage.log().append(new LogRecord.Replaced(meta.index(), meta.term()));
-            for (LogRecord.Entry entry : entries) {
-                storage.log().append(entry);
-            }
-            storage.log().flush();
+        try (Storage storage =
+                open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
+            write(storage, meta, image, vote, entries);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static void write(
+            Storage storage, SnapshotMeta meta, StoreImage image, LogRecord.Vote vote, List<LogRecord.Entry> entries)
+            throws IOException {
+        storage.save(meta, out -> StoreBytes.write(image, out));
+        storage.log().append(vote);
+        storage.log().append(new LogRecord.Replaced(meta.index(), meta.term()));
+        for (LogRecord.Entry entry : entries) {
+            storage.log().append(entry);
+        }
+        storage.log().flush();
     }
 
     private static Storage open(Path dataDir, @Nullable Path walDir, MemberIdentity identity) {

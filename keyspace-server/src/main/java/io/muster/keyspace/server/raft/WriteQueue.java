@@ -298,7 +298,11 @@ final class WriteQueue {
             case Command.Delete c -> c.key().path().length();
             case Command.CompareAndDelete c ->
                 c.key().path().length() + c.condition().prevValue().length();
-            case Command.Expire _, Command.SetClock _ -> 0;
+            case Command.Expire _,
+                    Command.SetClock _,
+                    Command.BumpIndex _,
+                    Command.SetVersions _,
+                    Command.SetHistory _ -> 0;
             case Command.PublishMember _, Command.ChangeAccess _, Command.ChangeMembers _, Command.Adopt _ -> 256;
             case Command.AsOf c -> sizeOf(c.command());
         };

@@ -14,8 +14,8 @@
 /// - **Disk and memory** that run short stop writes everywhere, never a member (`DiskSpaceWatch`,
 ///   `MemoryWatch`). Everything that is kept beside the keys is bounded: the watch history by its text, the
 ///   log by a share of the heap, request bodies and batches by limits.
-/// - **Corruption**: members take snapshots at the same entries and compare checksums. One that most others
-///   contradict halts and marks its data directory (`CorruptionCheck`).
+/// - **Divergence**: members compare digests of their stores at the same entry. One that a quorum contradicts
+///   halts and marks its data directory (`DivergenceCheck`). `MemoryScan` checks the keys against the digests.
 @NullMarked
 package io.muster.keyspace.server.raft;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.keyspace.server.raft.Divergence;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -17,6 +18,7 @@ import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -52,6 +54,16 @@ class ConsoleTest {
             assertEquals("404 page not found\n", plain.body());
         }
         assertTrue(get("/v2/keys").body().startsWith("{\"action\":\"get\""), "for browsers, too");
+    }
+
+    @Test
+    void divergedMemberIsShownWithTheRemedy() throws Exception {
+        server.diverge(new Divergence(Set.of(), Set.of(LocalServer.ID), false));
+
+        String page = get("/").body();
+
+        assertTrue(page.contains("<p class=\"pill\">Diverged</p>"), page);
+        assertTrue(page.contains("member ce2a822cea30bfca belongs to another history; if that is the wrong one"), page);
     }
 
     @Test

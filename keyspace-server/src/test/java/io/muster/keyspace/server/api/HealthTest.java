@@ -6,6 +6,7 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.server.raft.DiskReport;
+import io.muster.keyspace.server.raft.Divergence;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,6 +18,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,6 +87,37 @@ class HealthTest {
         assertEquals(200, get("/readyz?exclude=linearizable_read").statusCode());
         assertEquals(200, get("/readyz?allowlist=data_corruption").statusCode());
         assertEquals(404, get("/readyz/anything").statusCode());
+    }
+
+    @Test
+    void undecidedDivergenceFailsHealthAndReadiness() throws Exception {
+        server.diverge(new Divergence(Set.of(0xb2L), Set.of(), true));
+
+        HttpResponse<String> health = get("/health");
+        assertEquals(503, health.statusCode());
+        assertEquals(
+                "{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\",\"divergence\":\"member b2 has different data, and no"
+                        + " quorum shows which is right; remove the member with the wrong data, and add it again with an"
+                        + " empty data directory\"}",
+                health.body());
+        assertEquals(503, get("/readyz/data_corruption").statusCode());
+        assertEquals(200, get("/health?exclude=CORRUPT").statusCode());
+        assertEquals(200, get("/livez").statusCode());
+    }
+
+    @Test
+    void confirmedMemberStaysHealthyAndNamesTheOthers() throws Exception {
+        server.diverge(new Divergence(Set.of(0xb2L), Set.of(0xc3L), false));
+
+        HttpResponse<String> health = get("/health");
+        assertEquals(200, health.statusCode());
+        assertEquals(
+                "{\"health\":\"true\",\"divergence\":\"member b2 has data that a quorum contradicts; run etcdctl member"
+                        + " remove b2, then add it again with an empty data directory. member c3 belongs to another history;"
+                        + " if that is the wrong one, run etcdctl member remove c3, then add it again with an empty data"
+                        + " directory\"}",
+                health.body());
+        assertEquals(200, get("/readyz").statusCode());
     }
 
     @Test

@@ -12,11 +12,13 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.peer.MemberFigures;
 import io.muster.keyspace.server.raft.DiskReport;
+import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.engine.AppendStats;
 import io.muster.keyspace.server.raft.engine.MemberRole;
@@ -48,6 +50,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private final CountedKeyspace keyspace;
     private final String url;
     private final ClientApi api;
+    private volatile Divergence divergence = Divergence.NONE;
     private volatile long leaderId = ID;
     private volatile Duration engineStall = Duration.ZERO;
     private volatile DiskReport disk = new DiskReport(Duration.ZERO, 1L << 40, null);
@@ -62,6 +65,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
         api = ClientApi.start(
                 List.of(HttpServerSetup.Listener.on(socket, null)),
                 this,
+                "",
                 settings,
                 clock,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
@@ -134,6 +138,15 @@ public final class LocalServer implements AutoCloseable, MemberView {
         disk = report;
     }
 
+    void diverge(Divergence found) {
+        divergence = found;
+    }
+
+    @Override
+    public Divergence divergence() {
+        return divergence;
+    }
+
     void stallEngine(Duration time) {
         engineStall = time;
     }
@@ -172,6 +185,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeAccess(change)));
+    }
+
+    @Override
+    public ClusterRecord cluster() {
+        return ClusterRecord.INITIAL;
     }
 
     @Override

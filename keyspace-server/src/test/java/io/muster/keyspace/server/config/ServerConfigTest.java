@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.CheckSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +37,23 @@ class ServerConfigTest {
         assertEquals(Duration.ofSeconds(1), config.raft().election());
         assertEquals(10_000, config.raft().snapshotCount());
         assertEquals(List.of(), config.logging().warnings());
+    }
+
+    @Test
+    void corruptCheckFlagsConfigureTheDataChecks() throws StartFailure {
+        ServerConfig config = parse("--experimental-corrupt-check-time=240m", "--experimental-initial-corrupt-check");
+        assertEquals(new CheckSettings(Duration.ofHours(4), true), config.raft().checks());
+        assertEquals(List.of(), config.logging().warnings());
+        assertEquals(
+                new CheckSettings(Duration.ofSeconds(2), true),
+                parse("--corrupt-check-time=+2s", "--feature-gates=AllBeta=false,InitialCorruptCheck=true")
+                        .raft()
+                        .checks());
+        for (String off : List.of("0", "0s", "-1m")) {
+            assertEquals(
+                    CheckSettings.DEFAULT,
+                    parse("--corrupt-check-time=" + off).raft().checks());
+        }
     }
 
     @Test

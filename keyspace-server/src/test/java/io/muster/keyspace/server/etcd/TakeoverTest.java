@@ -13,6 +13,8 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.offline.Backup;
+import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
@@ -47,6 +49,21 @@ class TakeoverTest {
         assertEquals(35, first.index());
         assertEquals(first, takenOver("m2"));
         assertEquals(first, takenOver("m3"));
+    }
+
+    @Test
+    void backupInPlaceOfTheFilesOfEtcdIsNotIgnored() throws IOException {
+        var _ = takenOver("m1");
+        Backup backup = Backup.of(old, null, root);
+        NewCluster cluster = NewCluster.alone(backup);
+        cluster.begin(root.resolve("backup"), null, backup.image());
+        move("member", "away");
+        Files.move(root.resolve("backup/member"), old.resolve("member"));
+        String refusal =
+                assertThrows(UnusableDataDir.class, () -> takenOver("m1")).toString();
+        assertTrue(refusal.contains("move " + old.resolve("muster") + " away"), refusal);
+        move("muster", "also-away");
+        assertEquals(cluster.clusterId(), DataDir.inspect(old).orElseThrow().clusterId());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.log;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -77,18 +79,67 @@ class RetentionTest {
         assertTrue(files("wal").size() <= 3, files("wal")::toString);
     }
 
+    @Test
+    void spareSnapshotsAreLimitedBySize() {
+        assertEquals(5, Retention.DEFAULT.snapshotsToKeep(Collections.nCopies(6, 300L << 20)));
+        assertEquals(4, Retention.DEFAULT.snapshotsToKeep(Collections.nCopies(6, 400L << 20)));
+        assertEquals(2, Retention.DEFAULT.snapshotsToKeep(Collections.nCopies(6, 3L << 30)));
+        assertEquals(6, new Retention(0, 0).snapshotsToKeep(Collections.nCopies(6, 3L << 30)));
+    }
+
+    @Test
+    void pinKeepsItsSnapshotAndTheLogAfterIt() throws IOException {
+        try (Storage storage = open(new Retention(2, 1))) {
+            write(storage, 1, 100, 100);
+            Snapshot pinned = storage.snapshots().newest().orElseThrow();
+            try (Storage.Pin pin = storage.pin(100)) {
+                write(storage, 101, 1000, 100);
+                assertEquals(3, files("snap").size());
+                assertEquals(1, pinned.read(0, 1)[0]);
+                assertEquals(900, storage.log().read(101, 1000, 1 << 20).size());
+
+                pin.advance(501);
+                write(storage, 1001, 1100, 100);
+                assertEquals(2, files("snap").size());
+                assertThrows(IOException.class, () -> storage.log().read(500, 1100, 1 << 20));
+                assertEquals(600, storage.log().read(501, 1100, 1 << 20).size());
+            }
+            write(storage, 1101, 1200, 100);
+            assertEquals(1101, storage.log().firstIndex());
+            assertTrue(files("wal").size() <= 3, files("wal")::toString);
+        }
+    }
+
+    @Test
+    void shortDiskOverridesPins() throws IOException {
+        try (Storage storage = open(new Retention(2, 1))) {
+            write(storage, 1, 100, 100);
+            Snapshot pinned = storage.snapshots().newest().orElseThrow();
+            try (Storage.Pin _ = storage.pin(100)) {
+                write(storage, 101, 500, 100);
+                storage.pruneToWhatIsNeeded();
+                assertThrows(DamagedSnapshot.class, () -> pinned.read(0, 1));
+                assertEquals(401, storage.log().firstIndex());
+            }
+        }
+    }
+
     private void writeWithSnapshots(Retention retention, int entries, int between) throws IOException {
         try (Storage storage = open(retention)) {
             storage.log().append(new LogRecord.Vote(1, 7));
-            for (int i = 1; i <= entries; i++) {
-                append(storage, i);
-                if (i % between == 0) {
-                    storage.log().flush();
-                    save(storage, i);
-                }
-            }
-            storage.log().flush();
+            write(storage, 1, entries, between);
         }
+    }
+
+    private static void write(Storage storage, int first, int last, int between) throws IOException {
+        for (int i = first; i <= last; i++) {
+            append(storage, i);
+            if (i % between == 0) {
+                storage.log().flush();
+                save(storage, i);
+            }
+        }
+        storage.log().flush();
     }
 
     private Storage open(Retention retention) {

@@ -100,7 +100,7 @@ class RotTest {
             index = snapshot.get().meta().index();
             assertEquals(
                     ByteBuffer.wrap(value(index)),
-                    ByteBuffer.wrap(snapshot.get().read(0, snapshot.get().length())),
+                    ByteBuffer.wrap(snapshot.get().read(0, (int) snapshot.get().length())),
                     spoilt);
         }
         for (LogRecord.Entry entry : recovered.entries()) {

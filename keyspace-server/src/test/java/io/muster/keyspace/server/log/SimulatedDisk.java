@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.log;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -169,7 +170,7 @@ public final class SimulatedDisk implements Disk {
     public synchronized OpenFile open(Path file) throws IOException {
         SimulatedFile found = names.get(file);
         if (found == null) {
-            throw new IOException(file + " does not exist");
+            throw new NoSuchFileException(file.toString());
         }
         return found;
     }

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.log;
 import io.muster.keyspace.membership.MemberInfo;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The files of a member beside its log, in a simulated world. Each change is there at once, and stays there.
@@ -10,6 +11,7 @@ public final class SimulatedFiles implements MemberFiles {
     private final Path directory;
     private @Nullable MemberIdentity identity;
     private @Nullable String condemned;
+    private @Nullable History history;
     private boolean lacking;
 
     public SimulatedFiles(Path directory) {
@@ -51,9 +53,24 @@ public final class SimulatedFiles implements MemberFiles {
     }
 
     @Override
+    public void requireVersion(int clusterVersion) {
+        identity = identity().raisedTo(clusterVersion);
+    }
+
+    @Override
     public UnusableDataDir condemn(String reason) {
         condemned = reason;
         return new UnusableDataDir("cannot be trusted: " + reason);
+    }
+
+    @Override
+    public Optional<History> history() {
+        return Optional.ofNullable(history);
+    }
+
+    @Override
+    public void saveHistory(History saved) {
+        history = saved;
     }
 
     @Override

@@ -167,11 +167,10 @@ class StorageCrashTest {
         return now;
     }
 
-    private static State recovered(Storage storage) {
+    private static State recovered(Storage storage) throws IOException {
         TreeMap<Long, Long> entries = new TreeMap<>();
-        for (LogRecord.Entry entry : storage.recovered().entries()) {
-            entries.put(entry.index(), ByteBuffer.wrap(entry.payload()).getLong());
-        }
+        storage.replay(entry ->
+                entries.put(entry.index(), ByteBuffer.wrap(entry.payload()).getLong()));
         long snapshot = storage.recovered()
                 .snapshot()
                 .map(found -> found.meta().index())

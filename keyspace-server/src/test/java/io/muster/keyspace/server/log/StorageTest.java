@@ -167,7 +167,7 @@ class StorageTest {
         try (Storage storage = open()) {
             Snapshot newest = storage.recovered().snapshot().orElseThrow();
             assertEquals(900, newest.meta().index());
-            assertEquals("state 900", new String(newest.read(0, newest.length()), StandardCharsets.UTF_8));
+            assertEquals("state 900", new String(newest.read(0, (int) newest.length()), StandardCharsets.UTF_8));
             assertEquals(List.of(), texts(storage));
         }
         assertTrue(segments().getFirst().compareTo(root.resolve("member/wal/0000000000000003.log")) > 0);

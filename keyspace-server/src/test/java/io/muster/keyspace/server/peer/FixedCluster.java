@@ -17,6 +17,8 @@ import java.util.concurrent.CopyOnWriteArraySet;
 
 /// Members that only a test changes.
 final class FixedCluster implements ClusterView {
+    volatile int version = 1;
+    volatile int supportedVersion = 2;
     final List<MemberInfo> members;
     final Set<Long> gone = new CopyOnWriteArraySet<>();
     final List<MemberChange> changes = new CopyOnWriteArrayList<>();
@@ -26,6 +28,16 @@ final class FixedCluster implements ClusterView {
 
     FixedCluster(List<MemberInfo> members) {
         this.members = new CopyOnWriteArrayList<>(members);
+    }
+
+    @Override
+    public int version() {
+        return version;
+    }
+
+    @Override
+    public int supportedVersion() {
+        return supportedVersion;
     }
 
     @Override

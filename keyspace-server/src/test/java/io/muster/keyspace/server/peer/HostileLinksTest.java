@@ -48,7 +48,7 @@ class HostileLinksTest {
                 assertFalse(errors.hasStackTrace(), () -> about + "\n" + errors.text());
             }
             assertEquals(
-                    "" + (char) Hello.WELCOME + (char) LinkAcknowledgements.ACKNOWLEDGEMENT, client.exchange(hello()));
+                    "" + (char) Hello.WELCOME + (char) LinkAcknowledgements.announcing(2), client.exchange(hello()));
         }
     }
 

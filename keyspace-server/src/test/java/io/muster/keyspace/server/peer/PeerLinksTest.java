@@ -72,6 +72,32 @@ class PeerLinksTest {
     }
 
     @Test
+    void outdatedMemberIsToldTheRemedyAndAcceptedAfterItsUpgrade() throws Exception {
+        rolls.get(0).version = 2;
+        rolls.get(1).supportedVersion = 1;
+        try (PeerLinks first = peers(0)) {
+            try (PeerLinks second = peers(1)) {
+                TestCluster.eventually("its version", () -> first.versionOf(id(1)) == 1 && first.isConnected(id(1)));
+                TestCluster.eventually("the end of its link", () -> !second.isConnected(id(0)));
+                try (Socket socket =
+                        new Socket(InetAddress.getLoopbackAddress(), address(0).getPort())) {
+                    socket.getOutputStream()
+                            .write(hello(CLUSTER, id(1), id(0)).encode().array());
+                    DataInputStream answer = new DataInputStream(socket.getInputStream());
+                    assertEquals(Hello.REFUSED, answer.read());
+                    assertTrue(answer.readUTF().startsWith("does not support cluster version 2; upgrade Muster"));
+                }
+            }
+            TestCluster.eventually("its version to be forgotten", () -> first.versionOf(id(1)) == 0);
+
+            rolls.get(1).supportedVersion = 2;
+            try (PeerLinks second = peers(1)) {
+                TestCluster.eventually("both links", () -> first.versionOf(id(1)) == 2 && second.isConnected(id(0)));
+            }
+        }
+    }
+
+    @Test
     void eachAddressOfAMemberIsTried() throws Exception {
         MemberInfo named =
                 new MemberInfo(0x77, "", List.of("http://" + TestNames.TWO_ADDRESSES + ":" + Ports.free()), List.of());

@@ -87,7 +87,7 @@ class SilentLossTest {
             out.write(ByteBuffer.allocate(4).putInt(1 << 20).array());
             for (int i = 0; i < 2; i++) {
                 TestCluster.eventually("an acknowledgement", () -> writesAndHears(out, answers));
-                assertEquals(LinkAcknowledgements.ACKNOWLEDGEMENT, answers.read());
+                assertEquals(LinkAcknowledgements.announcing(2), answers.read());
             }
             assertEquals(Set.of(), heardByBen);
         }
@@ -142,7 +142,7 @@ class SilentLossTest {
                         .array());
         InputStream answers = socket.getInputStream();
         assertEquals(0, answers.read());
-        assertEquals(LinkAcknowledgements.ACKNOWLEDGEMENT, answers.read());
+        assertEquals(LinkAcknowledgements.announcing(2), answers.read());
         return answers;
     }
 

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -29,6 +30,7 @@ public final class SimulatedNetwork {
     private final Map<Long, Links> running = new TreeMap<>();
     private final Set<Way> cut = new HashSet<>();
     private final Map<Way, Long> slow = new HashMap<>();
+    private final Map<Long, Integer> bytesASecond = new HashMap<>();
     private int usualNanos = 500_000;
 
     /// One direction between two members.
@@ -67,15 +69,21 @@ public final class SimulatedNetwork {
         slow.put(new Way(from, to), nanos);
     }
 
+    /// Limits the rate of each link to a member.
+    public void throttle(long to, int bytes) {
+        bytesASecond.put(to, bytes);
+    }
+
     /// Lets each frame take up to so long.
     public void takes(int nanos) {
         usualNanos = nanos;
     }
 
-    /// Ends all cuts and delays.
+    /// Ends all cuts, delays and limits.
     public void heal() {
         cut.clear();
         slow.clear();
+        bytesASecond.clear();
     }
 
     private boolean passes(long from, long to) {
@@ -127,8 +135,11 @@ public final class SimulatedNetwork {
         }
 
         @Override
-        public boolean isUnderstood(long by) {
-            return isConnected(by);
+        public int versionOf(long member) {
+            Connection connection = connections.get(member);
+            return connection == null || connection.far == null
+                    ? 0
+                    : connection.far.settings.cluster().supportedVersion();
         }
 
         @Override
@@ -155,9 +166,12 @@ public final class SimulatedNetwork {
             return Hello.WELCOME;
         }
 
-        private void received(long from, ByteBuffer frame) {
-            if (connections.containsKey(from)) {
-                receiver.onFrame(from, frame);
+        private void received(long from, ByteBuffer frame, FrameReceiver ofConnection) {
+            ByteBuffer greeting = Greeting.contentOf(frame);
+            if (greeting != null) {
+                ofConnection.onGreeting(from, greeting);
+            } else if (connections.containsKey(from)) {
+                ofConnection.onFrame(from, frame);
             }
         }
     }
@@ -168,7 +182,10 @@ public final class SimulatedNetwork {
         private final long to;
         private final Deque<Frame> sent = new ArrayDeque<>();
         private @Nullable Links far;
+        private @Nullable FrameReceiver farReceiver;
+        private @Nullable Greeting greeted;
         private long silentSince;
+        private long deliveredNanos;
         private boolean delivering;
 
         private record Frame(long dueNanos, ByteBuffer bytes) {}
@@ -188,6 +205,8 @@ public final class SimulatedNetwork {
                     near.removal.received(to, verdict);
                     if (verdict == Hello.WELCOME) {
                         far = there;
+                        farReceiver = there.receiver.forConnection();
+                        greeted = null;
                         silentSince = timeline.nanos();
                     }
                 }
@@ -198,12 +217,23 @@ public final class SimulatedNetwork {
             } else if (timeline.nanos() - silentSince > PATIENCE_NANOS) {
                 reset();
             }
+            greet();
+        }
+
+        private void greet() {
+            Greeting current = near.receiver.greeting();
+            if (far != null && current != null && !current.equals(greeted)) {
+                greeted = current;
+                sent.add(new Frame(timeline.nanos(), current.frame().position(4).slice()));
+                deliverAt(timeline.nanos());
+            }
         }
 
         boolean send(ByteBuffer frame) {
             if (far == null) {
                 return false;
             }
+            greet();
             ByteBuffer copy = ByteBuffer.allocate(frame.remaining() - 4)
                     .put(frame.slice(frame.position() + 4, frame.remaining() - 4))
                     .flip();
@@ -226,6 +256,14 @@ public final class SimulatedNetwork {
             }
         }
 
+        private long dueNanos(Frame next) {
+            Integer rate = bytesASecond.get(to);
+            return rate == null
+                    ? next.dueNanos()
+                    : Math.max(next.dueNanos(), deliveredNanos)
+                            + TimeUnit.SECONDS.toNanos(next.bytes().remaining()) / rate;
+        }
+
         private void deliver() {
             delivering = false;
             Frame next = sent.peek();
@@ -237,14 +275,15 @@ public final class SimulatedNetwork {
                 reset();
             } else if (!passes(near.settings.selfId(), to) || there.process.isPaused()) {
                 deliverAt(timeline.nanos() + RESEND_NANOS);
-            } else if (next.dueNanos() > timeline.nanos()) {
-                deliverAt(next.dueNanos());
+            } else if (dueNanos(next) > timeline.nanos()) {
+                deliverAt(dueNanos(next));
             } else {
+                deliveredNanos = timeline.nanos();
                 sent.remove();
                 if (!sent.isEmpty()) {
                     deliverAt(sent.peek().dueNanos());
                 }
-                there.received(near.settings.selfId(), next.bytes());
+                there.received(near.settings.selfId(), next.bytes(), Objects.requireNonNull(farReceiver));
             }
         }
     }

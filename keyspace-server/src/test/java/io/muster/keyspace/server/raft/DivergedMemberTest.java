@@ -1,14 +1,18 @@
 package io.muster.keyspace.server.raft;
 
 import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.Command;
 import io.muster.keyspace.Event;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.testing.Eventually;
+import io.muster.keyspace.server.raft.engine.Operation;
+import io.muster.keyspace.server.raft.engine.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -16,13 +20,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A member whose keyspace has become another than that of the others, and that nothing else would ever show.
+/// Real members, one of which has data that the log does not explain.
 class DivergedMemberTest {
     private static final int SNAPSHOT_COUNT = 100;
     private static final int SNAPSHOT_HEADER = 60 + 8 * (3 + 3);
@@ -31,7 +37,7 @@ class DivergedMemberTest {
     private Path root;
 
     @Test
-    void itStopsAndIsNotStartedAgain() throws IOException {
+    void memberThatRestartsWithOtherDataStopsOnIdleCluster() throws IOException {
         try (TestCluster cluster = TestCluster.start(root, 3, SNAPSHOT_COUNT)) {
             long leader = cluster.awaitLeader();
             cluster.set(leader, "/a", "right");
@@ -41,11 +47,10 @@ class DivergedMemberTest {
                     .isPresent());
             cluster.stop(follower);
             falsify(cluster.dataDir(follower));
-            cluster.startMember(follower);
-            eventually("the other value", () -> cluster.get(follower, "/a", Consistency.LOCAL)
-                    .equals("wrong"));
+            Path snapshot = newestSnapshot(cluster.dataDir(follower)).orElseThrow();
+            byte[] falsified = Files.readAllBytes(snapshot);
 
-            writeInStep(cluster, follower, 2 * SNAPSHOT_COUNT);
+            cluster.startMember(follower);
 
             eventually("the member to stop", () -> !cluster.halts().isEmpty());
             assertEquals(1, cluster.halts().size(), cluster.halts()::toString);
@@ -56,25 +61,42 @@ class DivergedMemberTest {
             cluster.stop(follower);
             assertThrows(UnusableDataDir.class, () -> cluster.startMember(follower));
             assertEquals("right", cluster.get(cluster.awaitLeader(), "/a", Consistency.LINEARIZABLE));
+            assertArrayEquals(falsified, Files.readAllBytes(snapshot));
+            eventually("the report", () -> cluster.member(leader).divergence().equals(otherData(follower, false)));
         }
+    }
+
+    @Test
+    void twoMembersReportDivergenceUnderWritesAndKeepServing() {
+        try (TestCluster cluster = TestCluster.start(root, 2)) {
+            // The first batch names the history, so it must not be the stray one.
+            eventually("the first write", () -> cluster.set(2, "/a", "0") instanceof Event);
+            cluster.stop(2);
+            cluster.check(new CheckSettings(Duration.ofMillis(100), true));
+            cluster.startMember(2);
+            assertEquals(Divergence.NONE, cluster.member(2).divergence());
+
+            Member member = cluster.member(2);
+            var stray = Operation.Batch.of(0, 0, List.of(new Command.Set(Key.of("/stray"), false, "", null, false)));
+            member.engine().execute(() -> ((Replica) member.keyspace())
+                    .apply(stray, member.status().index()));
+
+            eventually("both reports", () -> {
+                write(cluster, 1, 5);
+                return cluster.member(1).divergence().equals(otherData(2, true))
+                        && member.divergence().equals(otherData(1, true));
+            });
+            eventually("a write", () -> cluster.set(2, "/a", "1") instanceof Event);
+        }
+    }
+
+    private static Divergence otherData(long member, boolean inDoubt) {
+        return new Divergence(Set.of(member), Set.of(), inDoubt);
     }
 
     private static void write(TestCluster cluster, long member, int times) {
         for (int i = 0; i < times; i++) {
             cluster.set(member, "/n", Integer.toString(i));
-        }
-    }
-
-    // A follower that falls behind gets the leader's snapshot, which would repair it.
-    private static void writeInStep(TestCluster cluster, long follower, int times) {
-        for (int i = 0; i < times && cluster.halts().isEmpty(); i++) {
-            String value = Integer.toString(i);
-            if (cluster.set(cluster.awaitLeader(), "/step", value) instanceof Event) {
-                Eventually.polling("the follower to apply a write", Duration.ofMillis(1))
-                        .until(() -> !cluster.halts().isEmpty()
-                                || cluster.get(follower, "/step", Consistency.LOCAL)
-                                        .equals(value));
-            }
         }
     }
 

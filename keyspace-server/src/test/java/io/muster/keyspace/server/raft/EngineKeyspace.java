@@ -10,7 +10,6 @@ import io.muster.keyspace.store.Store;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.Consumer;
 
 /// The keyspace that an engine moves, as member 1, without the rest of a member.
 public final class EngineKeyspace implements AutoCloseable {
@@ -43,16 +42,12 @@ public final class EngineKeyspace implements AutoCloseable {
     }
 
     /// Has commands and reads served by that engine, which has space and memory for all of them.
-    public void servedBy(RaftEngine engine, Storage storage, Consumer<String> halt) {
+    public void servedBy(RaftEngine engine, Storage storage) {
         DiskSpaceWatch space =
                 new DiskSpaceWatch(1, storage, 0, () -> engine.group().members(), outbox, Scheduler.SYSTEM, () -> {});
         MemoryWatch memory = new MemoryWatch(
                 1, Heap.ofProcess(), () -> 0, () -> engine.group().members(), outbox, Scheduler.SYSTEM, () -> {});
-        keyspace.servedBy(
-                engine,
-                space,
-                memory,
-                new CorruptionCheck(1, () -> engine.group().members(), outbox, halt));
+        keyspace.servedBy(engine, space, memory);
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Read.Consistency;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
@@ -67,6 +68,7 @@ public final class TestCluster implements AutoCloseable {
     private final Duration electionTimeout;
     private final List<MemberInfo> founders = new ArrayList<>();
     private long forced;
+    private CheckSettings checks = CheckSettings.DEFAULT;
     private final List<MemberInfo> joiners = new ArrayList<>();
     private final Map<Long, List<MemberInfo>> metByJoiners = new HashMap<>();
     private final Map<Long, InetSocketAddress> addresses = new HashMap<>();
@@ -75,6 +77,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Long, FaultyDisk.Faults> faults = new ConcurrentHashMap<>();
     private final Map<Long, StatedHeap> heaps = new ConcurrentHashMap<>();
     private final Map<Long, Duration> clockErrors = new ConcurrentHashMap<>();
+    private final Map<Long, Integer> maxVersions = new ConcurrentHashMap<>();
     private final List<String> halts = new CopyOnWriteArrayList<>();
 
     private TestCluster(Path root, int size, int snapshotCount, Duration electionTimeout, LongFunction<Disk> disks) {
@@ -116,6 +119,23 @@ public final class TestCluster implements AutoCloseable {
 
     static TestCluster startStable(Path root, int size, int snapshotCount) {
         return started(new TestCluster(root, size, snapshotCount, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk()));
+    }
+
+    /// Starts members that support only cluster version 1.
+    static TestCluster startAtFirstVersion(Path root, int size, int snapshotCount) {
+        var cluster = new TestCluster(root, size, snapshotCount, Duration.ofMillis(500), _ -> new FileDisk());
+        cluster.ids().forEach(id -> cluster.limitVersion(id, ClusterRecord.FIRST_VERSION));
+        return started(cluster);
+    }
+
+    /// Sets `--max-cluster-version` for a member's next start.
+    void limitVersion(long id, int version) {
+        maxVersions.put(id, version);
+    }
+
+    /// Sets the checks of members that start later.
+    void check(CheckSettings settings) {
+        checks = settings;
     }
 
     private static TestCluster started(TestCluster cluster) {
@@ -209,7 +229,13 @@ public final class TestCluster implements AutoCloseable {
                 new Membership(CLUSTER, info(id), metByJoiners.getOrDefault(id, founders), ids()),
                 new DataSettings(dataDir(id), null, Retention.DEFAULT, MIN_FREE_BYTES),
                 new RaftSettings(
-                        Duration.ofMillis(50), electionTimeout, snapshotCount, Store.DEFAULT_HISTORY_SIZE, false),
+                        Duration.ofMillis(50),
+                        electionTimeout,
+                        snapshotCount,
+                        Store.DEFAULT_HISTORY_SIZE,
+                        false,
+                        maxVersions.getOrDefault(id, ClusterRecord.LATEST_VERSION),
+                        checks),
                 PeerPort.of(List.of(new PeerPort.Listen(address, null)), null),
                 forced == id,
                 () -> InstantSource.system().instant().plus(clockErrors.getOrDefault(id, Duration.ZERO)));

@@ -11,11 +11,8 @@ import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
-import io.muster.keyspace.Watch;
-import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.server.log.SnapshotContent;
-import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import java.io.ByteArrayOutputStream;
@@ -24,29 +21,40 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
-/// The clients of a simulated cluster. Each answer is compared with what the members agreed on: whatever is
-/// acknowledged is there, once; a linearizable read is never behind an earlier answer; a watch sees every
-/// event once and in order.
+/// The clients of a simulated cluster. Each answer is compared with the history of the member that gave it:
+/// whatever is acknowledged is there, once; a linearizable read is never behind an earlier answer; a watch sees
+/// every event once and in order.
 final class Clients {
     private final World world;
     private final List<Runnable> unchecked = new ArrayList<>();
-    private final Map<Long, Follower> followers = new HashMap<>();
+    private final Map<SimulatedHistory, Seen> seen = new LinkedHashMap<>();
 
     // When the time of a value is over at the earliest.
     private final Map<String, Long> lifetimes = new HashMap<>();
-    private int examined;
     private boolean clocksWereWrong;
-
-    // The highest store index that any client was told of, by answers that promise as much.
-    private long told;
     private long acknowledged;
+
+    /// What the clients have seen of one history.
+    private static final class Seen {
+        final Map<Long, WatchClient> watches = new HashMap<>();
+        // The highest store index that any client was told of, by answers that promise as much.
+        long told;
+        int examined;
+    }
+
+    /// The circumstances of an answer.
+    ///
+    /// @param floor the highest index of that history that a client was told of before the request
+    private record Answer(SimulatedHistory history, long floor) {}
 
     Clients(World world) {
         this.world = world;
@@ -61,53 +69,69 @@ final class Clients {
     ///
     /// @param goes the earliest millisecond at which it may expire
     void write(SimulatedMember at, KeyCommand command, long goes) {
-        long floor = told;
         world.tell("member " + at.id() + " is asked: " + command);
         lifetimes.put(valueOf(command), TimeUnit.MILLISECONDS.toNanos(goes));
-        var _ = at.member()
-                .keyspace()
-                .submit(command)
-                .thenAccept(outcome -> later(() -> {
-                    if (outcome instanceof Event event) {
-                        world.tell("it is acknowledged at index " + event.index() + ": " + text(command));
-                        mustBeThere(command, event, floor);
-                    } else {
-                        mustBeRecent((Failure) outcome, floor);
-                    }
-                }));
+        await(at, at.member().keyspace().submit(command), (outcome, answer) -> {
+            if (outcome instanceof Event event) {
+                world.tell("it is acknowledged at index " + event.index() + ": " + text(command));
+                mustBeThere(command, event, answer);
+            } else {
+                mustBeRecent((Failure) outcome, answer.floor());
+            }
+        });
     }
 
     /// Reads what every acknowledged write is in.
     void read(SimulatedMember at, Key key) {
-        long floor = told;
         Read read = new Read(key, false, false, Read.Consistency.LINEARIZABLE);
-        var _ = at.member().keyspace().get(read).thenAccept(outcome -> later(() -> mustBeState(key, outcome, floor)));
+        await(at, at.member().keyspace().get(read), (outcome, answer) -> mustBeState(key, outcome, answer));
     }
 
     /// Changes something other than keys.
-    void change(CompletableFuture<CommandOutcome> change) {
-        long floor = told;
-        var _ = change.thenAccept(outcome -> later(() -> {
+    void change(SimulatedMember at, CompletableFuture<CommandOutcome> change) {
+        await(at, change, (outcome, answer) -> {
             if (outcome instanceof Failure failure) {
-                mustBeRecent(failure, floor);
+                mustBeRecent(failure, answer.floor());
             } else {
-                acknowledge(outcome.index());
+                acknowledge(outcome.index(), answer);
             }
-        }));
-    }
-
-    /// Asks a member for its whole state.
-    void backUp(SimulatedMember at) {
-        var _ = at.member().state().thenAccept(state -> {
-            long applied = at.applied();
-            later(() -> mustBeEqual(at, state, applied));
         });
     }
 
-    /// Follows all changes on a member that has just started.
-    void started(SimulatedMember member) {
-        Follower follower = followers.computeIfAbsent(member.id(), _ -> new Follower());
-        follower.follow(member);
+    // A member without a log may still join any history, so only the answer tells which one counts.
+    private <T> void await(SimulatedMember at, CompletableFuture<T> request, BiConsumer<T, Answer> check) {
+        Map<SimulatedHistory, Long> floors = new HashMap<>();
+        seen.forEach((history, of) -> floors.put(history, of.told));
+        var _ = request.thenAccept(outcome -> {
+            SimulatedHistory history = at.history();
+            Answer answer = new Answer(history, floors.getOrDefault(history, 0L));
+            later(() -> check.accept(outcome, answer));
+        });
+    }
+
+    /// Asks a member for its whole state, and compares it with that of the log.
+    ///
+    /// @param then gets the state
+    void backUp(SimulatedMember at, Consumer<StoreImage> then) {
+        var _ = at.member().state().thenAccept(state -> {
+            long applied = at.applied();
+            SimulatedHistory history = at.history();
+            later(() -> {
+                StoreImage image = history.log().imageAt(applied);
+                if (image != null) {
+                    mustBeEqual(at, state, image, applied);
+                    then.accept(image);
+                }
+            });
+        });
+    }
+
+    /// Watches all changes on a running member that has state of its history.
+    void watch(SimulatedMember member) {
+        seen(member.history())
+                .watches
+                .computeIfAbsent(member.id(), _ -> new WatchClient(world, member, member.history()))
+                .connect();
     }
 
     /// From now on, keys may go too early.
@@ -117,9 +141,12 @@ final class Clients {
 
     /// Compares the answers that have come, and what the members agreed on.
     void check() {
-        List<Event> events = world.committed().events();
-        while (examined < events.size()) {
-            mustBeInTime(events.get(examined++));
+        for (SimulatedHistory history : world.histories().all()) {
+            List<Event> events = history.log().events();
+            Seen of = seen(history);
+            while (of.examined < events.size()) {
+                mustBeInTime(events.get(of.examined++));
+            }
         }
         if (!unchecked.isEmpty()) {
             List<Runnable> checks = List.copyOf(unchecked);
@@ -128,12 +155,7 @@ final class Clients {
         }
     }
 
-    /// Compares a member's whole state with that of the log.
-    void mustBeEqual(SimulatedMember member, SnapshotContent state, long applied) {
-        StoreImage image = world.committed().imageAt(applied);
-        if (image == null) {
-            return;
-        }
+    private static void mustBeEqual(SimulatedMember member, SnapshotContent state, StoreImage image, long applied) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             state.writeTo(bytes);
@@ -148,16 +170,22 @@ final class Clients {
 
     /// Whether a member's watch has told all events.
     boolean hasToldAll(SimulatedMember member) {
-        Follower follower = followers.get(member.id());
-        return follower != null && follower.next >= world.committed().events().size();
+        WatchClient watch = seen(member.history()).watches.get(member.id());
+        return watch != null && watch.hasSeenAll();
     }
 
-    private void later(Runnable check) {
+    private Seen seen(SimulatedHistory history) {
+        return seen.computeIfAbsent(history, _ -> new Seen());
+    }
+
+    /// Runs a check after the present task, when the log has what the member has applied.
+    void later(Runnable check) {
         unchecked.add(check);
     }
 
-    private void acknowledge(long index) {
-        told = Math.max(told, index);
+    private void acknowledge(long index, Answer answer) {
+        Seen of = seen(answer.history());
+        of.told = Math.max(of.told, index);
         acknowledged++;
     }
 
@@ -173,8 +201,9 @@ final class Clients {
         }
     }
 
-    private void mustBeThere(KeyCommand command, Event event, long floor) {
-        Event there = world.committed().eventAt(event.index());
+    private void mustBeThere(KeyCommand command, Event event, Answer answer) {
+        long floor = answer.floor();
+        Event there = answer.history().log().eventAt(event.index());
         if (there == null || !isSame(there, event) || !isOf(command, there)) {
             throw new Violation("the write of " + text(command) + " was acknowledged at index " + event.index()
                     + ", where there is " + (there == null ? "nothing" : text(there)));
@@ -183,7 +212,7 @@ final class Clients {
             throw new Violation("the write of " + text(command) + " got index " + event.index()
                     + " after a client had been told of index " + floor);
         }
-        acknowledge(event.index());
+        acknowledge(event.index(), answer);
     }
 
     private void mustBeRecent(Failure failure, long floor) {
@@ -193,7 +222,8 @@ final class Clients {
         }
     }
 
-    private void mustBeState(Key key, Outcome outcome, long floor) {
+    private void mustBeState(Key key, Outcome outcome, Answer answer) {
+        long floor = answer.floor();
         if (outcome instanceof Failure failure) {
             mustBeRecent(failure, floor);
             if (failure.code() != ErrorCode.KEY_NOT_FOUND) {
@@ -204,17 +234,17 @@ final class Clients {
             throw new Violation("a linearizable read of " + key.path() + " told of index " + outcome.index()
                     + " after a client had been told of index " + floor);
         }
-        Tree there = world.committed().at(key, outcome.index());
+        Tree there = answer.history().log().at(key, outcome.index());
         String expected = there instanceof Tree.File file ? file.value() : null;
         String seen = outcome instanceof Event event ? event.node().value() : null;
         if (!Objects.equals(expected, seen) || (there != null) != (outcome instanceof Event)) {
             throw new Violation("a read of " + key.path() + " at index " + outcome.index() + " showed " + seen
                     + " instead of " + expected);
         }
-        acknowledge(outcome.index());
+        acknowledge(outcome.index(), answer);
     }
 
-    private static boolean isSame(Event one, Event other) {
+    static boolean isSame(Event one, Event other) {
         return one.action() == other.action()
                 && one.node().key().equals(other.node().key())
                 && Objects.equals(one.node().value(), other.node().value())
@@ -242,81 +272,8 @@ final class Clients {
         return valueOf(command).isEmpty() ? command.toString() : valueOf(command);
     }
 
-    private static String text(Event event) {
+    static String text(Event event) {
         return event.action() + " " + event.node().key().path() + " "
                 + event.node().value();
-    }
-
-    /// The client that follows all changes on one member, also over its restarts.
-    private final class Follower {
-        // The number of events that it was told.
-        private int next;
-        private long lastIndex;
-
-        void follow(SimulatedMember member) {
-            if (!member.isRunning()) {
-                return;
-            }
-            Watch watch = member.member()
-                    .keyspace()
-                    .watch(new WatchRequest(Key.ROOT, true, false, lastIndex + 1), new Watch.Listener() {
-                        @Override
-                        public void onEvent(Event event) {
-                            told(member, event);
-                        }
-
-                        @Override
-                        public void onClosed(String reason) {
-                            askAgain(member);
-                        }
-                    });
-            if (watch instanceof Watch.Answered answered) {
-                told(member, answered.event());
-                askAgain(member);
-            } else if (watch instanceof Watch.Refused) {
-                // It was away for so long that it has to begin anew.
-                lastIndex = member.member().keyspace().index();
-                later(() -> next = afterIndex(lastIndex));
-                askAgain(member);
-            }
-        }
-
-        private void askAgain(SimulatedMember member) {
-            Member asked = member.member();
-            world.timeline().after(1_000, () -> {
-                if (member.isRunning() && member.member() == asked) {
-                    follow(member);
-                    check();
-                }
-            });
-        }
-
-        private void told(SimulatedMember member, Event event) {
-            lastIndex = event.index();
-            later(() -> mustBeNext(member, event));
-        }
-
-        private void mustBeNext(SimulatedMember member, Event event) {
-            List<Event> events = world.committed().events();
-            Event expected = next < events.size() ? events.get(next) : null;
-            if (expected == null || expected.index() != event.index() || !isSame(expected, event)) {
-                throw new Violation("a watch on member " + member.id() + " was told of " + text(event) + " at index "
-                        + event.index() + " instead of " + expectedText(expected));
-            }
-            next++;
-        }
-
-        private String expectedText(@Nullable Event expected) {
-            return expected == null ? "nothing" : text(expected) + " at index " + expected.index();
-        }
-
-        private int afterIndex(long index) {
-            List<Event> events = world.committed().events();
-            int count = events.size();
-            while (count > 0 && events.get(count - 1).index() > index) {
-                count--;
-            }
-            return count;
-        }
     }
 }

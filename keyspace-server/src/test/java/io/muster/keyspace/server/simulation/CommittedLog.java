@@ -24,18 +24,21 @@ import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// All that the members ever agreed on, in its order, and the keyspace that follows from it. Members are
+/// All that the members of one history ever agreed on, in its order, and the keyspace that follows from it. Members are
 /// compared with this, not with each other.
 final class CommittedLog {
     private final Map<Place, Written> written = new HashMap<>();
     private final List<Committed> committed = new ArrayList<>();
     private final Consumer<String> found;
+    private final Origin origin;
     private final Store store;
     private final TreeMap<Long, StoreImage> images = new TreeMap<>();
     private final List<Event> events = new ArrayList<>();
     private final Map<Long, Event> eventsByIndex = new HashMap<>();
     private final TreeMap<Long, Tree> trees = new TreeMap<>();
     private final Set<String> values = new HashSet<>();
+    private final long firstStoreIndex;
+    private long firstBatch = Long.MAX_VALUE;
 
     /// The place of an entry in any log.
     private record Place(long index, long term) {}
@@ -47,9 +50,19 @@ final class CommittedLog {
     private record Committed(long term, long byTerm) {}
 
     /// @param found hears of entries that differ
-    CommittedLog(int watchHistory, Consumer<String> found) {
+    CommittedLog(Origin origin, Consumer<String> found) {
+        this.origin = origin;
         this.found = found;
-        store = new Store(watchHistory);
+        store = new Store(SimulatedMember.WATCH_HISTORY);
+        if (!origin.isEmpty()) {
+            store.restore(origin.image());
+            keepImage();
+        }
+        firstStoreIndex = store.index();
+        watch();
+    }
+
+    private void watch() {
         var _ = store.watch(new WatchRequest(Key.ROOT, true, true, 0), new Watch.Listener() {
             @Override
             public void onEvent(Event event) {
@@ -57,13 +70,62 @@ final class CommittedLog {
             }
 
             @Override
-            public void onClosed(String reason) {}
+            public void onClosed(String reason) {
+                watch();
+            }
         });
+    }
+
+    /// A log with the same entries, of which only those up to an index are committed.
+    CommittedLog copyThrough(long index) {
+        CommittedLog copy = new CommittedLog(origin, found);
+        written.forEach((place, entry) -> {
+            if (place.index() <= index) {
+                copy.written.put(place, entry);
+            }
+        });
+        while (copy.last() < index) {
+            Committed next = committedAt(copy.last() + 1);
+            var _ = copy.applied(copy.last() + 1, next.term(), next.term());
+        }
+        return copy;
+    }
+
+    boolean hasEntries() {
+        return !written.isEmpty();
+    }
+
+    /// Whether any member has had exactly this entry.
+    boolean has(LogRecord.Entry entry) {
+        Written known = written.get(new Place(entry.index(), entry.term()));
+        return known != null && Arrays.equals(entry.payload(), known.entry().payload());
+    }
+
+    boolean has(long index, long term) {
+        return written.containsKey(new Place(index, term));
+    }
+
+    boolean isCommitted(long index, long term) {
+        return index > origin.index() && index <= last() && committedAt(index).term() == term;
+    }
+
+    /// The first committed entry that changes the state.
+    long firstBatch() {
+        return firstBatch;
+    }
+
+    /// The store index before the first event.
+    long firstStoreIndex() {
+        return firstStoreIndex;
+    }
+
+    private Committed committedAt(long index) {
+        return committed.get((int) (index - origin.index() - 1));
     }
 
     /// The index of the last entry that any member has applied.
     long last() {
-        return committed.size();
+        return origin.index() + committed.size();
     }
 
     /// The members that have ever written an entry.
@@ -76,9 +138,14 @@ final class CommittedLog {
     ///
     /// @param previousTerm the term of the entry before it in that member's log; 0 when it is not known
     void written(long member, LogRecord.Entry entry, long previousTerm) {
+        exists(entry, previousTerm);
+        holders(entry.index(), entry.term()).add(member);
+    }
+
+    /// The same for an entry that may not be on any disk yet.
+    void exists(LogRecord.Entry entry, long previousTerm) {
         Place place = new Place(entry.index(), entry.term());
         Written known = written.computeIfAbsent(place, _ -> new Written(previousTerm, entry, new TreeSet<>()));
-        known.holders().add(member);
         same(entry, known);
         if (known.previousTerm() == 0) {
             written.put(place, new Written(previousTerm, entry, known.holders()));
@@ -102,7 +169,7 @@ final class CommittedLog {
     /// @return whether it is the first one
     boolean applied(long index, long term, long memberTerm) {
         if (index <= last()) {
-            Committed known = committed.get((int) index - 1);
+            Committed known = committedAt(index);
             if (known.term() != term) {
                 throw new Violation("committed entry " + index + " of term " + known.term()
                         + " was replaced by one of term " + term);
@@ -118,18 +185,23 @@ final class CommittedLog {
             List<Command> commands = batch.takeCommands();
             commands.forEach(this::once);
             store.apply(new Entry(batch.time(), commands));
+            firstBatch = Math.min(firstBatch, index);
         }
-        images.put(index, store.image());
-        trees.put(store.index(), store.image().root());
+        keepImage();
         return true;
+    }
+
+    private void keepImage() {
+        images.put(last(), store.image());
+        trees.put(store.index(), store.image().root());
     }
 
     /// Whether a log with this last entry can have all that was committed before a term.
     ///
     /// @param termOf the term of an entry of that log; 0 when a snapshot stands for it
     void mustHaveAll(long leaderTerm, long lastIndex, LongUnaryOperator termOf) {
-        for (long index = last(); index > 0; index--) {
-            Committed entry = committed.get((int) index - 1);
+        for (long index = last(); index > origin.index(); index--) {
+            Committed entry = committedAt(index);
             if (entry.byTerm() < leaderTerm) {
                 long there = index > lastIndex ? -1 : termOf.applyAsLong(index);
                 if (there != 0 && there != entry.term()) {

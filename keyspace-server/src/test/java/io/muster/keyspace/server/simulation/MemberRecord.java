@@ -4,29 +4,66 @@ import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.server.raft.engine.Promise;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/// What a member has written, promised and voted for, over all its processes. It is compared with the other
-/// members, and with what the member says now.
+/// What a member has written, promised and voted for on one disk, over all its processes. It is compared with the
+/// member's history, and with what the member says now.
 final class MemberRecord {
     private final World world;
     private final long id;
+    private final Origin origin;
     private final Map<Long, Long> votes = new HashMap<>();
 
     // The terms of the entries in its log, and how far they have been compared.
     private final TreeMap<Long, Long> terms = new TreeMap<>();
+    private final TreeMap<Long, LogRecord.Entry> entries = new TreeMap<>();
     private long compared;
     private long ledTerm;
     private long groupIndex;
+    private LogRecord.Vote vote = new LogRecord.Vote(0, 0);
 
-    // What others were told that it has, and what it must have again before it votes.
+    // The last entry that it knew to be committed, and the last that others were told it has.
+    private long committed;
     private long acknowledged;
-    private long missing;
+    private @Nullable SimulatedHistory joined;
+    private boolean forced;
+    private boolean forked;
 
-    MemberRecord(World world, long id) {
+    MemberRecord(World world, long id, Origin origin) {
         this.world = world;
         this.id = id;
+        this.origin = origin;
+        this.acknowledged = origin.index();
+    }
+
+    /// The history of its log. Without entries, it is the one that the member would begin or continue.
+    SimulatedHistory history() {
+        return joined == null ? world.histories().of(origin) : joined;
+    }
+
+    /// Whether it has entries or a snapshot beyond its origin.
+    boolean hasLog() {
+        return !terms.isEmpty();
+    }
+
+    /// The last entry that it has known to be committed.
+    long committed() {
+        return committed;
+    }
+
+    /// Whether it has state that only its history has.
+    boolean isBound() {
+        return joined != null && committed >= joined.log().firstBatch();
+    }
+
+    /// Whether it starts with `--force-new-cluster`, so that the first entry that it writes begins a new history.
+    void setForced(boolean forced) {
+        this.forced = forced;
+        forked = false;
     }
 
     /// A process has begun with this log.
@@ -35,25 +72,17 @@ final class MemberRecord {
         for (long index = log.snapshotIndex() + 1; index <= log.lastIndex(); index++) {
             terms.put(index, (long) log.termOf(index));
         }
+        entries.tailMap(log.lastIndex(), false).clear();
+        if (terms.isEmpty()) {
+            joined = null;
+        }
         // A lone member has applied the first entries of its term by now.
-        compared = Math.min(log.snapshotIndex(), world.committed().last());
+        compared = Math.min(log.snapshotIndex(), history().log().last());
         ledTerm = 0;
         if (log.lastIndex() < acknowledged) {
             throw new Violation("member " + id + " has only entries up to " + log.lastIndex()
                     + ", and had acknowledged those up to " + acknowledged);
         }
-    }
-
-    /// Its disk was replaced by an empty one.
-    void losesDisk() {
-        terms.clear();
-        acknowledged = 0;
-        missing = world.committed().last();
-    }
-
-    /// Whether it has entries or a snapshot on its disk.
-    boolean hasLog() {
-        return !terms.isEmpty();
     }
 
     /// It has said this to another member.
@@ -62,7 +91,7 @@ final class MemberRecord {
             case Promise.Appended(long lastIndex) -> acknowledged = Math.max(acknowledged, lastIndex);
             case Promise.Voted(long term) -> {
                 // Two members without a log may vote for each other, because they do not make a majority.
-                if (log.lastIndex() < missing && world.hasLog(log.vote())) {
+                if (log.lastIndex() < historyWith(log.vote()).missing(id) && world.hasLog(log.vote())) {
                     world.found("member " + id + " votes in term " + term + ", although it has lost its disk and has"
                             + " not received everything again");
                 }
@@ -72,35 +101,110 @@ final class MemberRecord {
 
     /// It writes this to its log.
     ///
-    /// @param applied the last entry that it has applied
-    void writes(LogRecord written, long applied) {
+    /// @param log null while the process starts
+    void writes(LogRecord written, @Nullable LogProbe log) {
         switch (written) {
             case LogRecord.Entry entry -> {
                 terms.tailMap(entry.index(), true).clear();
-                world.committed().written(id, entry, terms.getOrDefault(entry.index() - 1, 0L));
+                entries.tailMap(entry.index(), true).clear();
+                if (forced && !forked && !history().log().has(entry)) {
+                    fork(entry.index() - 1);
+                } else if (!forced && !isAuthor(entry, log)) {
+                    receives("entry " + entry.index(), other -> other.log().has(entry), log);
+                }
+                joined = history();
+                joined.log().written(id, entry, terms.getOrDefault(entry.index() - 1, 0L));
                 terms.put(entry.index(), entry.term());
+                entries.put(entry.index(), entry);
             }
             case LogRecord.Truncated cut -> {
-                if (cut.fromIndex() <= applied) {
+                if (log != null && cut.fromIndex() <= log.applied()) {
                     world.found("member " + id + " takes back entry " + cut.fromIndex() + ", which it has applied");
                 }
                 terms.tailMap(cut.fromIndex(), true).clear();
+                entries.tailMap(cut.fromIndex(), true).clear();
                 acknowledged = Math.min(acknowledged, cut.fromIndex() - 1);
             }
-            case LogRecord.Replaced replaced -> {
-                terms.clear();
-                terms.put(replaced.index(), replaced.term());
+            case LogRecord.Replaced(long index, long term) when index == origin.index() -> {
+                // A start writes the last records of the log again, here those of the restore.
             }
-            case LogRecord.Head _, LogRecord.Vote _, LogRecord.Committed _ -> {}
+            case LogRecord.Replaced(long index, long term) -> {
+                entries.clear();
+                receives(
+                        "a snapshot",
+                        other -> other.log().isCommitted(index, term)
+                                || other.origin().index() == index,
+                        log);
+                terms.clear();
+                terms.put(index, term);
+                committed = Math.max(committed, index);
+            }
+            case LogRecord.Vote newest -> vote = newest;
+            case LogRecord.Head _, LogRecord.Committed _ -> {}
         }
+    }
+
+    private boolean isAuthor(LogRecord.Entry entry, @Nullable LogProbe log) {
+        return log == null
+                ? vote.equals(new LogRecord.Vote(entry.term(), id))
+                        && (joined != null || world.founders().size() == 1)
+                : log.isLeader();
+    }
+
+    /// Finds the history that something comes from, and checks whether this member may take it.
+    private void receives(String what, Predicate<SimulatedHistory> hasIt, @Nullable LogProbe log) {
+        if (joined != null && hasIt.test(joined)) {
+            return;
+        }
+        // Histories may have equal entries, such as those that begin a term.
+        List<SimulatedHistory> sources =
+                world.histories().all().stream().filter(hasIt).toList();
+        SimulatedMember leader = log == null ? null : world.member(log.leader());
+        if (sources.isEmpty()) {
+            world.found("member " + id + " receives " + what + ", which nobody has written");
+            return;
+        }
+        SimulatedHistory source =
+                leader != null && sources.contains(leader.history()) ? leader.history() : sources.getLast();
+        boolean blank = origin.isEmpty() && terms.isEmpty();
+        if (isBound() || !(blank || source.origin().equals(history().origin()))) {
+            world.found("the histories diverge: member " + id + " has data of " + history() + " and takes " + what
+                    + " of " + source);
+        }
+        world.tell("member " + id + " joins " + source);
+        join(source);
+    }
+
+    private void fork(long lastIndex) {
+        forked = true;
+        SimulatedHistory parent = history();
+        committed = Math.max(parent.origin().index(), Math.min(committed, lastIndex));
+        join(world.histories().fork(parent, committed));
+    }
+
+    private void join(SimulatedHistory history) {
+        joined = history;
+        entries.values().forEach(entry -> history.log().written(id, entry, terms.getOrDefault(entry.index() - 1, 0L)));
+    }
+
+    // A member without a log votes in the history of the candidate.
+    private SimulatedHistory historyWith(long candidate) {
+        SimulatedMember other = world.member(candidate);
+        return joined != null || other == null ? history() : other.history();
     }
 
     /// Compares it with the other members.
     void compare(LogProbe log) {
         compareVote(log);
+        if (log.isLeader()) {
+            announceEntries(log);
+        } else if (ledTerm != 0) {
+            world.tell("member " + id + " steps down");
+            ledTerm = 0;
+        }
         if (log.isLeader() && ledTerm != log.term()) {
             ledTerm = log.term();
-            world.leads(id, ledTerm, log);
+            history().leads(id, ledTerm, log);
         }
         if (log.groupIndex() != groupIndex) {
             groupIndex = log.groupIndex();
@@ -112,28 +216,42 @@ final class MemberRecord {
         }
         for (long index = compared + 1; index <= log.applied(); index++) {
             Long term = terms.get(index);
-            if (term != null) {
-                world.applied(id, log, index, term);
+            if (term != null && index > history().origin().index()) {
+                history().applied(id, log, index, term);
             }
         }
         compared = Math.max(compared, log.applied());
+        committed = Math.max(committed, compared);
+        if (isBound()) {
+            history().binds(id);
+        }
+    }
+
+    // A leader sends its entries before it writes them.
+    private void announceEntries(LogProbe log) {
+        joined = history();
+        for (long index = log.lastIndex();
+                index > log.applied() && !joined.log().has(index, log.termOf(index));
+                index--) {
+            joined.log().exists(log.entry(index), log.termOf(index - 1));
+        }
     }
 
     private void compareVote(LogProbe log) {
         long term = log.term();
-        long vote = log.vote();
-        if (vote == 0) {
+        long candidate = log.vote();
+        if (candidate == 0 || Long.valueOf(candidate).equals(votes.get(term))) {
             return;
         }
-        Long before = votes.putIfAbsent(term, vote);
-        if (before == null) {
-            if (vote == id && !log.voters().contains(vote)) {
-                throw new Violation("member " + vote + " wants to lead term " + term + " and is no voter");
-            }
-            world.tell("member " + id + " votes for member " + vote + " in term " + term);
-        } else if (before != vote && world.hasLog(vote)) {
-            throw new Violation(
-                    "member " + id + " voted for member " + before + " and for member " + vote + " in term " + term);
+        if (candidate == id && !log.voters().contains(id)) {
+            throw new Violation("member " + id + " wants to lead term " + term + " and is no voter");
+        }
+        world.tell("member " + id + " votes for member " + candidate + " in term " + term);
+        Long onThisDisk = votes.put(term, candidate);
+        Long before = onThisDisk == null ? historyWith(candidate).voted(id, term, candidate) : onThisDisk;
+        if (before != null && before != candidate && (onThisDisk != null || world.hasLog(candidate))) {
+            throw new Violation("member " + id + " voted for member " + before + " and for member " + candidate
+                    + " in term " + term);
         }
     }
 }

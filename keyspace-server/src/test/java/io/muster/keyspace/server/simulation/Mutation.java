@@ -31,6 +31,8 @@ record Mutation(String type, String method, MethodTransform change) {
                     TypeKind.from(code.parent().orElseThrow().methodTypeSymbol().returnType());
             if (kind == TypeKind.REFERENCE) {
                 body.aconst_null();
+            } else if (kind == TypeKind.LONG) {
+                body.loadConstant((long) result);
             } else if (kind != TypeKind.VOID) {
                 body.loadConstant(result);
             }

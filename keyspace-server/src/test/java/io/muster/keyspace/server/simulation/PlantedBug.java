@@ -43,6 +43,14 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     Mutation.body("server.raft.engine.EmptyLog", "limited", code -> code.aload(1)
                             .areturn())),
             bug(
+                    "trusted-pair",
+                    "An emptied member of two counts at once, although a third member has joined.",
+                    Mutation.returns("server.raft.engine.EngineNode", "hasThirdMember", 0)),
+            bug(
+                    "forgotten-election",
+                    "A restarted member without a log does not know whom it elected before its last vote.",
+                    Mutation.returns("server.raft.engine.EmptyLog", "recall", 0)),
+            bug(
                     "forgotten-lack",
                     "A member that was stopped before it had the whole log votes.",
                     Mutation.returns("server.log.Storage", "setLacking", 0)),
@@ -54,7 +62,8 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "mixed-snapshots",
                     "Parts of two leaders' snapshots are mixed.",
-                    Mutation.returns("server.raft.engine.MessageFilter", "forgetPartsOfOtherTerms", 0)),
+                    Mutation.returns("server.raft.engine.IncomingSnapshot", "isSame", 1),
+                    Mutation.returns("server.raft.engine.IncomingSnapshot", "matches", 1)),
             bug(
                     "stale-acknowledgements",
                     "Acknowledgements of earlier terms count.",
@@ -66,7 +75,8 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "kept-promotion",
                     "A learner whose promotion was taken back wants to lead.",
-                    Mutation.returns("server.raft.engine.ContradictedChange", "lookAt", 0),
+                    Mutation.returns("server.raft.engine.SnapshotReceiver", "dropUncommitted", 0),
+                    Mutation.returns("server.raft.engine.SnapshotReceiver", "dropContradicted", 0),
                     Mutation.returns("server.raft.engine.EngineNode", "isVoter", 1)),
             bug(
                     "early-promotion",
@@ -118,17 +128,9 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "A follower refuses entries right after its snapshot.",
                     Mutation.returns("server.raft.engine.SnapshotBoundary", "beginsAtHiddenSnapshot", 0)),
             bug(
-                    "unanswered-snapshot",
-                    "A follower does not answer to a snapshot that it needs not.",
-                    Mutation.returns("server.raft.engine.SnapshotBoundary", "isBehind", 0)),
-            bug(
                     "trusted-follower",
                     "A leader never sends again what a member had acknowledged and lost.",
                     Mutation.returns("server.raft.engine.ForgottenEntries", "lookAt", 0)),
-            bug(
-                    "missing-entries",
-                    "The log claims entries that it lacks.",
-                    Mutation.returns("server.raft.engine.EarlySnapshot", "applied", 0)),
             bug(
                     "blind-watch",
                     "A watch does not look into the history.",
@@ -145,6 +147,10 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "eager-watch",
                     "A watch that waits for a later index is told of old events.",
                     Mutation.returns("store.LiveWatch", "wants", 1)),
+            bug(
+                    "mixed-histories",
+                    "Members of different histories replicate to each other.",
+                    Mutation.returns("server.raft.HistoryClaim", "sharesHistoryWith", 1)),
             bug(
                     "obeyed-contradiction",
                     "A committed entry is replaced without a word.",

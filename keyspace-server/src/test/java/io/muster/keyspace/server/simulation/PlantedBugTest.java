@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -16,6 +17,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,19 +35,31 @@ class PlantedBugTest {
         sound = new LoadedProgram(List.of()).simulation();
     }
 
-    static List<Path> scenarios() throws IOException, URISyntaxException {
-        URL directory = Objects.requireNonNull(PlantedBugTest.class.getResource("scenarios"));
-        try (Stream<Path> files = Files.list(Path.of(directory.toURI()))) {
-            return files.sorted().toList();
+    static List<PlantedBug> bugs() {
+        return PlantedBug.ALL;
+    }
+
+    @Test
+    void eachScenarioHasItsBug() throws IOException, URISyntaxException {
+        try (Stream<Path> files = Files.list(scenarios())) {
+            assertEquals(
+                    bugs().stream().map(bug -> bug.name() + ".txt").sorted().toList(),
+                    files.map(file -> file.getFileName().toString()).sorted().toList());
         }
     }
 
+    private static Path scenarios() throws URISyntaxException {
+        URL directory = Objects.requireNonNull(PlantedBugTest.class.getResource("scenarios"));
+        return Path.of(directory.toURI());
+    }
+
     @ParameterizedTest
-    @MethodSource("scenarios")
-    void aScenarioShowsItsBugAndNothingElse(Path file) throws IOException, ReflectiveOperationException {
-        String name = file.getFileName().toString().replace(".txt", "");
-        Schedule schedule = Schedule.parse(Files.readAllLines(file));
-        Function<Schedule, @Nullable String> planted = PlantedBug.named(name).plant();
+    @MethodSource("bugs")
+    void aScenarioShowsItsBugAndNothingElse(PlantedBug bug)
+            throws IOException, ReflectiveOperationException, URISyntaxException {
+        String name = bug.name();
+        Schedule schedule = Schedule.parse(Files.readAllLines(scenarios().resolve(name + ".txt")));
+        Function<Schedule, @Nullable String> planted = bug.plant();
         for (int i = 0; i < SEEDS; i++) {
             Schedule tried = schedule.withSeed(schedule.seed() + i);
             CompletableFuture<@Nullable String> violation = CompletableFuture.supplyAsync(() -> sound.apply(tried));

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.simulation.Move.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,12 @@ final class ScheduleGenerator {
             Kind.CUT,
             Kind.DELAY,
             Kind.ADD,
-            Kind.REMOVE);
+            Kind.REMOVE,
+            Kind.THROTTLE);
+
+    // These often end the history, and with it what the other faults test. So only some schedules have them.
+    private static final List<Kind> MISTAKES = List.of(Kind.WIPE, Kind.RESTORE, Kind.FORCE_NEW_CLUSTER);
+    private static final int FILES = 2;
 
     private final int members;
     private final RandomGenerator random;
@@ -62,6 +68,56 @@ final class ScheduleGenerator {
         int faults = kinds.isEmpty() ? 0 : 1 + random.nextInt(FAULTS_MAX);
         for (int i = 0; i < faults; i++) {
             fault(kinds.get(random.nextInt(kinds.size())), moment(millis));
+        }
+        if (random.nextInt(3) == 0) {
+            for (int file = 0; file < FILES; file++) {
+                moves.add(Move.of(1_000L + random.nextInt(millis / 3), Kind.SAVE, member(), file));
+            }
+            for (int i = random.nextInt(3); i >= 0; i--) {
+                mistake(MISTAKES.get(random.nextInt(MISTAKES.size())), moment(millis));
+            }
+        }
+        if (random.nextInt(4) == 0) {
+            mixVersions(millis);
+        }
+    }
+
+    // One member, some or all. The others may be down meanwhile, and come back later.
+    private void mistake(Kind kind, long at) {
+        int first = member();
+        int count = kind == Kind.FORCE_NEW_CLUSTER ? 1 : member();
+        boolean othersDown = random.nextBoolean();
+        boolean sameFile = random.nextInt(3) != 0;
+        int file = random.nextInt(FILES);
+        for (int i = 0; i < (othersDown ? members : count); i++) {
+            int id = 1 + (first + i) % members;
+            long back = at + 2 + logUniform(1, i < count ? 2_000 : 8_000) + (i < count ? 0 : 1_000);
+            moments.add(back);
+            moves.add(Move.of(at, Kind.KILL, id));
+            if (i < count) {
+                moves.add(
+                        kind == Kind.RESTORE
+                                ? Move.of(at + 1, kind, id, sameFile ? file : random.nextInt(FILES))
+                                : Move.of(at + 1, kind, id));
+            }
+            moves.add(Move.of(back, Kind.START, id));
+        }
+    }
+
+    // Some members begin at the first version. Then any member is upgraded or tries to go back.
+    private void mixVersions(int millis) {
+        for (int i = member(); i > 0; i--) {
+            moves.add(Move.of(0, Kind.VERSION, member(), ClusterRecord.FIRST_VERSION));
+        }
+        for (int i = random.nextInt(2 * members + 1); i > 0; i--) {
+            long at = moment(millis);
+            long back = at + logUniform(1, 2_000);
+            int id = member();
+            int version = random.nextInt(4) == 0 ? ClusterRecord.FIRST_VERSION : ClusterRecord.LATEST_VERSION;
+            moments.add(back);
+            moves.add(Move.of(at, Kind.VERSION, id, version));
+            moves.add(Move.of(at, Kind.STOP, id));
+            moves.add(Move.of(back, Kind.START, id));
         }
     }
 
@@ -158,8 +214,14 @@ final class ScheduleGenerator {
                 }
             }
             case REMOVE -> moves.add(Move.of(at, kind, other, one));
-            case WRITE, READ, USER, BACKUP, START, HEAL, LATENCY, FORCE ->
-                throw new IllegalArgumentException(kind + " is no fault");
+            case THROTTLE -> {
+                // It falls behind, and then catches up slowly.
+                moves.add(Move.of(at, Kind.KILL, one));
+                moves.add(Move.of(until, kind, one, (int) logUniform(1_000, 50_000)));
+                moves.add(Move.of(until, Kind.START, one));
+                moves.add(Move.of(until + random.nextInt(8_000), Kind.HEAL));
+            }
+            default -> throw new IllegalArgumentException(kind + " is no fault");
         }
     }
 

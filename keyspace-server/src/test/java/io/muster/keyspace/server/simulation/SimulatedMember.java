@@ -1,18 +1,16 @@
 package io.muster.keyspace.server.simulation;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.DataSettings;
-import io.muster.keyspace.server.log.LogRecord;
+import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
-import io.muster.keyspace.server.log.SegmentSizes;
-import io.muster.keyspace.server.log.SimulatedDisk;
-import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.SimulatedProcess;
 import io.muster.keyspace.server.peer.PeerPort;
-import io.muster.keyspace.server.raft.Heap;
+import io.muster.keyspace.server.raft.CheckSettings;
 import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberProbe;
@@ -21,7 +19,7 @@ import io.muster.keyspace.server.raft.RaftSettings;
 import io.muster.keyspace.server.raft.engine.EngineSizes;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.server.raft.engine.Promise;
-import java.nio.file.Path;
+import io.muster.keyspace.store.StoreImage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -35,49 +33,39 @@ final class SimulatedMember {
 
     private static final long CLUSTER = 0xC1;
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
-    private static final RaftSettings SETTINGS =
-            new RaftSettings(Duration.ofMillis(100), Duration.ofSeconds(1), SNAPSHOT_COUNT, WATCH_HISTORY, false);
-    private static final SegmentSizes SEGMENTS = new SegmentSizes(4096, 1 << 14);
     private static final EngineSizes SIZES = new EngineSizes(4096, 4096, 512);
 
     private final World world;
     private final MemberInfo info;
     private final List<MemberInfo> met;
-    private final List<Long> founders;
     private final RandomGenerator random;
-    private SimulatedDisk disk;
-    private SimulatedFiles files;
+    private MemberData data;
     private @Nullable SimulatedProcess process;
     private @Nullable Running running;
     private Duration clockError = Duration.ZERO;
     private int usualForceNanos = 2_000_000;
     private long forceNanos;
     private boolean diskMayEndIt;
-    private boolean spoiled;
     private boolean left;
-    private final MemberRecord record;
+    private boolean odd;
+    private int maxVersion = ClusterRecord.LATEST_VERSION;
+    private int startedWith;
+    private int mostSupported;
 
     /// @param member the program
     private record Running(Member member, LogProbe log) {}
 
     /// @param met the members when it was added
-    SimulatedMember(World world, MemberInfo info, List<MemberInfo> met, List<Long> founders, RandomGenerator random) {
+    SimulatedMember(World world, MemberInfo info, List<MemberInfo> met, RandomGenerator random) {
         this.world = world;
         this.info = info;
         this.met = met;
-        this.founders = founders;
         this.random = random;
-        this.record = new MemberRecord(world, info.id());
-        this.disk = newDisk();
-        this.files = newFiles();
+        this.data = newData();
     }
 
     long id() {
         return info.id();
-    }
-
-    MemberInfo info() {
-        return info;
     }
 
     boolean isRunning() {
@@ -87,6 +75,11 @@ final class SimulatedMember {
     /// Whether it has stopped for good, because it was removed.
     boolean hasLeft() {
         return left;
+    }
+
+    /// Lets it start again although it was told that it had been removed.
+    void comeBack() {
+        left = false;
     }
 
     boolean isUp() {
@@ -100,45 +93,64 @@ final class SimulatedMember {
         return running.member();
     }
 
-    SimulatedDisk disk() {
-        return disk;
+    MemberData data() {
+        return data;
+    }
+
+    SimulatedHistory history() {
+        return data.record().history();
     }
 
     /// Starts the program, unless it runs already. It may end before it is ready.
     void start() {
+        start(false);
+    }
+
+    /// Starts the program with `--force-new-cluster`.
+    void startAlone() {
+        data.record().setForced(true);
+        start(true);
+        data.record().setForced(false);
+    }
+
+    private void start(boolean forced) {
         if (process != null) {
             return;
         }
+        mostSupported = Math.max(mostSupported, maxVersion);
+        startedWith = maxVersion;
         SimulatedProcess started = new SimulatedProcess(world.timeline(), random, this::check);
         process = started;
         diskMayEndIt = false;
         Machine machine = new Machine(
                 started,
-                (_, _, wanted) -> files.open(wanted),
-                disk,
-                SEGMENTS,
+                (_, _, wanted) -> data.files().open(wanted),
+                data.disk(),
+                MemberData.SEGMENTS,
                 SIZES,
                 new RoomyHeap(),
                 world.network().of(started),
                 line -> halted(started, line));
         try {
-            Member member = Member.start(settings(), machine, new CompositeMeterRegistry());
+            Member member = Member.start(settings(forced), machine, new CompositeMeterRegistry());
             LogProbe log = MemberProbe.logOf(member);
-            record.begins(log);
+            data.record().begins(log);
             running = new Running(member, log);
             var _ = member.gone().thenRun(() -> world.timeline().after(0, () -> leave(started)));
-            world.started(this);
             check();
         } catch (SimulatedProcess.Ended e) {
             // It was killed before it was ready.
         } catch (UnusableDataDir e) {
             end(started);
             String refusal = "member " + id() + " does not start: " + e.getMessage();
-            if (!spoiled) {
+            boolean tooOld = isTooOld(refusal);
+            if (!data.isSpoiled() && !tooOld) {
                 throw new Violation(refusal);
             }
             world.tell(refusal);
-            loseDisk();
+            if (!tooOld) {
+                loseDisk();
+            }
         }
     }
 
@@ -146,7 +158,7 @@ final class SimulatedMember {
     void kill() {
         if (process != null) {
             end(process);
-            disk.restart(random);
+            data.disk().restart(random);
         }
     }
 
@@ -155,7 +167,7 @@ final class SimulatedMember {
         if (process != null) {
             end(process);
         }
-        disk.crash(random);
+        data.disk().crash(random);
     }
 
     /// Stops the program as an operator does.
@@ -169,17 +181,42 @@ final class SimulatedMember {
                 return;
             }
             end(old);
-            disk.restart(random);
+            data.disk().restart(random);
         }
     }
 
     /// Replaces the disk by an empty one.
     void loseDisk() {
         losePower();
-        disk = newDisk();
-        files = newFiles();
-        record.losesDisk();
-        spoiled = false;
+        data = newData();
+        world.histories().diskLost(id());
+        odd = false;
+        left = false;
+    }
+
+    /// Replaces its data with that of a snapshot file.
+    void restore(StoreImage file) {
+        loseDisk();
+        data.restore(new MemberIdentity(CLUSTER, id(), met, world.founders()), file);
+    }
+
+    /// Sets `--max-cluster-version` for its next start.
+    void supportUpTo(int version) {
+        maxVersion = version;
+    }
+
+    /// Whether it was last started with a lower `--max-cluster-version` than it has now.
+    boolean awaitsRestart() {
+        return startedWith < maxVersion;
+    }
+
+    boolean hasSupported(int version) {
+        return mostSupported >= version;
+    }
+
+    /// Whether it has stopped with this data because the other members have another history.
+    boolean wasStoppedAsOdd() {
+        return odd;
     }
 
     void pause(long nanos) {
@@ -196,18 +233,13 @@ final class SimulatedMember {
     /// Notes what it has said to another member.
     void promised(Promise promise) {
         if (running != null) {
-            record.promises(promise, running.log());
+            data.record().promises(promise, running.log());
         }
     }
 
     /// Whether it has entries or a snapshot on its disk.
     boolean hasLog() {
-        return record.hasLog();
-    }
-
-    /// Whether it has nothing of the log yet, or too little to count for majorities.
-    boolean isLacking() {
-        return !record.hasLog() || files.isLacking();
+        return data.record().hasLog();
     }
 
     /// Lets each force take up to so long.
@@ -222,14 +254,13 @@ final class SimulatedMember {
 
     /// Spoils a byte of what is on the disk.
     void spoilDisk() {
-        spoiled = true;
-        disk.rot(random);
+        data.spoil(random);
     }
 
     /// Lets the disk be well from now on.
     void mendDisk() {
         forceNanos = 0;
-        disk.stopAtForce(Integer.MAX_VALUE);
+        data.disk().stopAtForce(Integer.MAX_VALUE);
     }
 
     /// Ends the process when it forces something for the n-th time from now.
@@ -239,9 +270,9 @@ final class SimulatedMember {
         if (process != null) {
             diskMayEndIt = true;
             if (fails) {
-                disk.failAtForce(nth);
+                data.disk().failAtForce(nth);
             } else {
-                disk.stopAtForce(nth);
+                data.disk().stopAtForce(nth);
             }
         }
     }
@@ -251,49 +282,44 @@ final class SimulatedMember {
         return running == null ? 0 : running.log().applied();
     }
 
-    /// Whether it has everything again that was committed when it lost its disk.
-    boolean hasCaughtUp(long committed) {
-        return running != null && applied() >= committed && !files.isLacking() && !spoiled;
-    }
-
     boolean isLeader() {
         return running != null && running.log().isLeader();
     }
 
-    private MemberSettings settings() {
+    private MemberSettings settings(boolean forced) {
         return new MemberSettings(
-                new Membership(CLUSTER, info, met, founders),
-                new DataSettings(Path.of("/m" + id()), null, Retention.DEFAULT, 1),
-                SETTINGS,
+                new Membership(CLUSTER, info, met, world.founders()),
+                new DataSettings(data.directory(), null, Retention.DEFAULT, 1),
+                new RaftSettings(
+                        Duration.ofMillis(100),
+                        Duration.ofSeconds(1),
+                        SNAPSHOT_COUNT,
+                        WATCH_HISTORY,
+                        false,
+                        maxVersion,
+                        CheckSettings.DEFAULT),
                 PeerPort.of(List.of(), null),
-                false,
+                forced,
                 () -> BEGIN.plusNanos(world.timeline().nanos()).plus(clockError));
     }
 
-    private SimulatedDisk newDisk() {
-        return new SimulatedDisk(new SimulatedDisk.Observer() {
-            @Override
-            public void written(LogRecord written) {
-                record.writes(written, applied());
-            }
-
-            @Override
-            public void forcing() {
-                SimulatedProcess forcing = process;
-                if (forcing != null) {
-                    forcing.spend(random.nextInt(usualForceNanos) + forceNanos);
-                }
+    private MemberData newData() {
+        return new MemberData(world, id(), () -> running == null ? null : running.log(), () -> {
+            if (process != null) {
+                process.spend(random.nextInt(usualForceNanos) + forceNanos);
             }
         });
     }
 
-    private SimulatedFiles newFiles() {
-        return new SimulatedFiles(Path.of("/m" + id()));
-    }
-
     private void halted(SimulatedProcess halting, String line) {
         halting.end();
-        if (diskMayEndIt || spoiled) {
+        if (line.contains("belongs to another history")
+                && !(history().keepsQuorum() && history().isEstablished())) {
+            world.tell("member " + id() + " halts, because the others do not have " + history());
+            odd = true;
+        } else if (isTooOld(line)) {
+            world.tell("member " + id() + " halts, because of the cluster version");
+        } else if (diskMayEndIt || data.isSpoiled()) {
             world.tell("member " + id() + " halts, because of its disk");
         } else {
             world.found("member " + id() + " halted: " + line);
@@ -301,9 +327,14 @@ final class SimulatedMember {
         world.timeline().after(0, () -> {
             if (process == halting) {
                 end(halting);
-                disk.restart(random);
+                data.disk().restart(random);
             }
         });
+    }
+
+    private boolean isTooOld(String refusal) {
+        return refusal.contains("--max-cluster-version")
+                && history().log().image().cluster().version() > startedWith;
     }
 
     private void leave(SimulatedProcess removed) {
@@ -325,29 +356,11 @@ final class SimulatedMember {
     // Called after each of its tasks.
     private void check() {
         if (running != null) {
-            record.compare(running.log());
+            data.record().compare(running.log());
+            if (data.record().isBound()) {
+                world.clients().watch(this);
+            }
         }
         world.check();
-    }
-
-    /// A heap with room for everything.
-    private record RoomyHeap() implements Heap {
-        @Override
-        public long mostBytes() {
-            return 1L << 40;
-        }
-
-        @Override
-        public long usedBytes() {
-            return 0;
-        }
-
-        @Override
-        public long liveBytes() {
-            return 0;
-        }
-
-        @Override
-        public void collect() {}
     }
 }

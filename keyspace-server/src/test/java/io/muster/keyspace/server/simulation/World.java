@@ -3,15 +3,12 @@ package io.muster.keyspace.server.simulation;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.loop.Timeline;
 import io.muster.keyspace.server.peer.SimulatedNetwork;
-import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.server.raft.engine.Promise;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
@@ -24,10 +21,9 @@ final class World {
     private final long seed;
     private final Story story;
     private final SimulatedNetwork network;
-    private final CommittedLog committed = new CommittedLog(SimulatedMember.WATCH_HISTORY, this::found);
+    private final Histories histories = new Histories(this);
     private final Map<Long, SimulatedMember> members = new TreeMap<>();
     private final List<Long> founders = new ArrayList<>();
-    private final Map<Long, Long> leaders = new HashMap<>();
     private final Clients clients;
     private @Nullable String found;
 
@@ -41,7 +37,8 @@ final class World {
             all.add(info(id));
             founders.add(id);
         }
-        all.forEach(each -> members.put(each.id(), new SimulatedMember(this, each, all, founders, random(each.id()))));
+        all.forEach(each -> members.put(each.id(), new SimulatedMember(this, each, all, random(each.id()))));
+        var _ = histories.of(Origin.EMPTY);
     }
 
     /// Another source of chance for each part of the world, so that they do not depend on each other.
@@ -57,8 +54,13 @@ final class World {
         return network;
     }
 
-    CommittedLog committed() {
-        return committed;
+    Histories histories() {
+        return histories;
+    }
+
+    /// The initial members.
+    List<Long> founders() {
+        return founders;
     }
 
     Clients clients() {
@@ -82,17 +84,13 @@ final class World {
         if (all.stream().noneMatch(each -> each.id() == joining.id())) {
             all.add(joining);
         }
-        SimulatedMember joined = new SimulatedMember(this, joining, all, founders, random(joining.id()));
+        SimulatedMember joined = new SimulatedMember(this, joining, all, random(joining.id()));
         members.put(joining.id(), joined);
         return joined;
     }
 
     static MemberInfo info(long id) {
         return new MemberInfo(id, "m" + id, List.of("http://m" + id + ":2380"), List.of("http://m" + id + ":2379"));
-    }
-
-    void started(SimulatedMember member) {
-        clients.started(member);
     }
 
     boolean hasLog(long member) {
@@ -108,26 +106,11 @@ final class World {
         }
     }
 
-    /// Notes that a member has applied an entry, and checks whether it may be committed.
-    void applied(long member, LogProbe log, long index, long term) {
-        if (committed.applied(index, term, log.term())) {
-            Set<Long> voters = log.voters();
-            Set<Long> holders = committed.holders(index, term);
-            if (voters.stream().filter(holders::contains).count() <= voters.size() / 2) {
-                throw new Violation("member " + member + " has applied entry " + index + ", which only members "
-                        + holders + " have ever held, and the voters are " + voters);
-            }
+    /// Lets time pass. Each member is checked after each of its tasks.
+    void runUntil(long nanos) {
+        while (timeline.runNext(nanos)) {
+            // The next event.
         }
-    }
-
-    /// Notes that a member leads, and checks whether it may.
-    void leads(long id, long term, LogProbe log) {
-        Long other = leaders.putIfAbsent(term, id);
-        if (other != null && other != id) {
-            throw new Violation("members " + other + " and " + id + " both lead term " + term);
-        }
-        tell("member " + id + " leads term " + term + " with a log up to entry " + log.lastIndex());
-        committed.mustHaveAll(term, log.lastIndex(), index -> index <= log.snapshotIndex() ? 0 : log.termOf(index));
     }
 
     /// Adds a line to the story.

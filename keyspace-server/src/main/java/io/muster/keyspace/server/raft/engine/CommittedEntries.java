@@ -3,7 +3,6 @@ package io.muster.keyspace.server.raft.engine;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
-import io.microraft.model.message.InstallSnapshotRequest;
 
 /// The protection of committed entries. A leader that has a different entry in place of a committed one has
 /// lost its data, or leads another group. The engine would follow it silently, and the member's state would
@@ -30,15 +29,6 @@ final class CommittedEntries {
                 return;
             }
             compare(request.getSender(), entry.getIndex(), entry.getTerm());
-        }
-    }
-
-    /// Compares the last entry in a leader's snapshot.
-    ///
-    /// @throws IllegalStateException as above
-    void check(InstallSnapshotRequest request) {
-        if (request.getTerm() >= node.term()) {
-            compare(request.getSender(), request.getSnapshotIndex(), request.getSnapshotTerm());
         }
     }
 

@@ -1,9 +1,7 @@
 package io.muster.keyspace.server.raft.engine;
 
 import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.AppendEntriesRequest;
-import io.microraft.model.message.InstallSnapshotRequest;
 import java.util.List;
 
 /// The gate that keeps entries from the engine when there is no disk space for them. Once the engine has an
@@ -52,23 +50,5 @@ public final class DiskSpaceGate {
                 .setQuerySequenceNumber(request.getQuerySequenceNumber())
                 .setLogEntries(List.of())
                 .build());
-    }
-
-    /// Whether there is space for this part of a snapshot and the following ones. If not, the request
-    /// counts as a heartbeat, and the leader sends the part again later.
-    boolean admits(InstallSnapshotRequest request) {
-        SnapshotChunk chunk = request.getSnapshotChunk();
-        if (chunk == null) {
-            return true;
-        }
-        byte[] bytes = ((SnapshotPart) chunk.getOperation()).received();
-        long left = (long) request.getTotalSnapshotChunkCount() - chunk.getSnapshotChunkIndex();
-        if (bytes == null || store.hasSpaceForSnapshot(bytes.length * left)) {
-            return true;
-        }
-        if (request.getTerm() == node.term()) {
-            node.leaderHeartbeatReceived(request.getSender());
-        }
-        return false;
     }
 }

@@ -8,11 +8,12 @@ import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.Storage;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +31,8 @@ import org.slf4j.LoggerFactory;
 /// back, and none of them can elect a candidate that counts on a vote it has forgotten.
 ///
 /// A group of two has no majority without it. There the only other voter knows all that was acknowledged, so
-/// its log is enough.
+/// its log is enough. That does not hold once the group has a third member, even a learner: it may have become
+/// a voter and led a later term without this leader's knowledge.
 ///
 /// This state is saved before anything else that the other members send. Otherwise, after a restart with part
 /// of the log or with a recorded term, the member would seem to have forgotten nothing.
@@ -44,12 +46,11 @@ final class EmptyLog {
     private final boolean restarted;
     private final UncountedResponses uncounted;
 
-    // By term, as far as this process knows.
+    // By term, including those of earlier processes.
     private final Map<Integer, RaftEndpoint> votes = new HashMap<>();
     private boolean mayHaveForgotten;
     private boolean othersHaveOne;
     private boolean logged;
-    private @Nullable RaftMessage lastMessage;
 
     /// @param remember saves whether this member lacks a log that other members have
     EmptyLog(EngineNode node, Storage.Recovered recovered, Consumer<Boolean> remember) {
@@ -60,6 +61,15 @@ final class EmptyLog {
         this.othersHaveOne = restarted;
         this.mayHaveForgotten = restarted
                 || (recovered.entries().isEmpty() && recovered.snapshot().isEmpty());
+        recall(recovered.votes());
+    }
+
+    private void recall(List<LogRecord.Vote> saved) {
+        for (LogRecord.Vote vote : saved) {
+            if (vote.votedFor() != 0) {
+                votes.put(Math.toIntExact(vote.term()), new MemberEndpoint(vote.votedFor()));
+            }
+        }
     }
 
     /// Whether this member counts for majorities: it may vote, stand for election and acknowledge entries.
@@ -72,8 +82,11 @@ final class EmptyLog {
         noteVote();
         if (mayHaveForgotten && !othersHaveOne && tellsOfALog(message)) {
             RaftEndpoint elected = votes.get(lastTerm(message));
-            if (node.lastIndex() > 0 || message.getSender().equals(elected)) {
-                // This member has begun the log, or has elected the leader that did.
+            if (node.lastIndex() > 0
+                    || message.getSender().equals(elected)
+                    || node.self().equals(elected)) {
+                // This member has begun the log, or took part in the election of the leader that did. If it led
+                // itself, a power failure may have taken entries that it had already sent.
                 mayHaveForgotten = false;
             } else if (elected != null && isOfAnElection(message)) {
                 // The log may be that of the leader that this member has elected. Only that leader can tell.
@@ -87,10 +100,12 @@ final class EmptyLog {
             tell();
             return;
         }
-        lastMessage = message;
         engine.accept(message);
-        lastMessage = null;
         noteVote();
+        // Not earlier, because the engine responds before it looks at the group changes among the new entries.
+        if (!counts() && isOnlyOther(message)) {
+            takePart();
+        }
     }
 
     private void noteVote() {
@@ -102,10 +117,14 @@ final class EmptyLog {
 
     /// The response that may be sent instead of the engine's.
     RaftMessage limited(RaftMessage response) {
-        if (!counts() && lastMessage != null && isOnlyOther(lastMessage)) {
-            takePart();
-        }
         return counts() ? response : uncounted.instead(response);
+    }
+
+    /// Call when the other members are known to have a log that this member's is not part of.
+    void distrust() {
+        mayHaveForgotten = true;
+        othersHaveOne = true;
+        remember.accept(true);
     }
 
     /// Call when a write that this member has proposed since its start is applied.
@@ -174,7 +193,8 @@ final class EmptyLog {
         return message instanceof AppendEntriesRequest request
                 && request.getTerm() == node.term()
                 && node.lastTerm() == node.term()
-                && request.getCommitIndex() <= node.commitIndex()
-                && node.isOneOfTwo();
+                && request.getCommitIndex() <= node.lastApplied()
+                && node.isOneOfTwo()
+                && !node.hasThirdMember();
     }
 }

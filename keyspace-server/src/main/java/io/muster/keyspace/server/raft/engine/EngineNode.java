@@ -16,6 +16,7 @@ import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotEntry;
 import io.microraft.model.message.RaftMessage;
+import io.muster.keyspace.server.log.SnapshotMeta;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -145,14 +146,19 @@ final class EngineNode {
         return RaftLog.getMaxLogEntryCountToKeepAfterSnapshot(entries);
     }
 
-    /// Drops the received parts of an incomplete snapshot.
-    void forgetSnapshotParts() {
-        state().snapshotChunkCollector(null);
+    /// Makes the engine continue after a snapshot from another member.
+    void install(SnapshotEntry snapshot) {
+        if (isCandidate()) {
+            follow(term());
+        }
+        node.installSnapshot(snapshot);
     }
 
-    /// The committed group.
-    RaftGroupMembersView committedMembers() {
-        return state().committedGroupMembers().populate(models().createRaftGroupMembersViewBuilder());
+    /// The place of the entry that is being applied, or was applied last.
+    SnapshotMeta metaAt(long index) {
+        RaftGroupMembersView group =
+                state().committedGroupMembers().populate(models().createRaftGroupMembersViewBuilder());
+        return new SnapshotMeta(index, termOf(index), SnapshotMarks.group(group));
     }
 
     Collection<RaftEndpoint> otherVoters() {
@@ -168,10 +174,20 @@ final class EngineNode {
         return state().isVotingMember(node.getLocalEndpoint());
     }
 
+    RaftEndpoint self() {
+        return node.getLocalEndpoint();
+    }
+
     /// Whether the committed group has two voters, and this member is one of them.
     boolean isOneOfTwo() {
         Collection<RaftEndpoint> voters = node.getCommittedMembers().getVotingMembers();
-        return voters.size() == 2 && voters.contains(node.getLocalEndpoint());
+        return voters.size() == 2 && voters.contains(self());
+    }
+
+    /// Whether the group has more than two members, counting learners and uncommitted additions.
+    boolean hasThirdMember() {
+        return node.getCommittedMembers().getMembers().size() > 2
+                || node.getEffectiveMembers().getMembers().size() > 2;
     }
 
     /// The last index at which another member's log matches this leader's; -1 when this member does not
@@ -187,6 +203,21 @@ final class EngineNode {
         if (follower != null) {
             follower.matchIndex(0);
             follower.nextIndex(1);
+        }
+    }
+
+    /// Whether the log on the heap has all that the engine needs to serve a member whose log ends at this index.
+    boolean canSendAfter(long index) {
+        return index >= snapshotIndex() || hasEntry(Math.max(1, index));
+    }
+
+    /// Sends a member the entries after an index, without waiting for the response to an earlier request.
+    void resumeAfter(RaftEndpoint member, long index) {
+        FollowerState follower = follower(member);
+        if (follower != null) {
+            follower.nextIndex(index + 1);
+            follower.resetRequestBackoff();
+            node.sendAppendEntriesRequest(member);
         }
     }
 
@@ -244,6 +275,19 @@ final class EngineNode {
     void runPreVote() {
         node.leader(null);
         node.runPreVote();
+    }
+
+    /// This member's view of its group. May be called from any thread.
+    RaftStatus status(long applied) {
+        var term = node.getTerm();
+        RaftEndpoint leader = term.getLeaderEndpoint();
+        MemberRole role =
+                switch (role()) {
+                    case LEADER -> MemberRole.LEADER;
+                    case CANDIDATE -> MemberRole.CANDIDATE;
+                    case FOLLOWER, LEARNER -> MemberRole.FOLLOWER;
+                };
+        return new RaftStatus(role, term.getTerm(), applied, leader == null ? 0 : MemberEndpoint.idOf(leader));
     }
 
     /// The progress of the log. May be called from any thread; the numbers may be a moment apart.

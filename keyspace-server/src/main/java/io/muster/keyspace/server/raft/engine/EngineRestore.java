@@ -1,110 +1,101 @@
 package io.muster.keyspace.server.raft.engine;
 
 import io.microraft.RaftEndpoint;
-import io.microraft.RaftNode.RaftNodeBuilder;
+import io.microraft.RaftNode;
 import io.microraft.model.RaftModelFactory;
-import io.microraft.model.log.LogEntry;
-import io.microraft.model.log.RaftGroupMembersView;
-import io.microraft.model.log.SnapshotChunk;
-import io.microraft.model.log.SnapshotEntry;
 import io.microraft.persistence.RestoredRaftState;
 import io.muster.keyspace.server.log.LogRecord;
-import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
-import java.util.ArrayList;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
+import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The conversion of the state recovered from disk into the engine's state.
+///
+/// The engine gets only the end of the log. The entries between that and the snapshot may be as large as the state, so
+/// they are applied straight from the disk.
 final class EngineRestore {
     private static final RaftModelFactory MODELS = new GroupChangeEntry.Models();
+    private static final int REPLAY_BYTES = 1 << 20;
 
-    private EngineRestore() {}
+    private final Storage storage;
+    private final SnapshotMeta.Group founders;
+    private final long snapshotIndex;
+    private final long engineAfter;
+
+    EngineRestore(Storage storage) {
+        this.storage = storage;
+        List<Long> ids = storage.identity().founders();
+        this.founders = new SnapshotMeta.Group(0, ids, ids);
+        this.snapshotIndex = snapshot().index();
+        this.engineAfter = storage.recovered().entriesAfter();
+    }
 
     /// Makes the engine continue from the recovered state, or start empty when the member is new.
-    ///
-    /// @param partBytes the usual size of a snapshot's parts
-    static RaftNodeBuilder begin(RaftNodeBuilder builder, Storage storage, int partBytes) {
-        MemberIdentity identity = storage.identity();
-        List<RaftEndpoint> founders = endpoints(identity.founders());
-        RaftEndpoint self = new MemberEndpoint(identity.memberId());
+    RaftNode.RaftNodeBuilder begin(RaftNode.RaftNodeBuilder builder) {
+        long id = storage.identity().memberId();
+        RaftEndpoint self = new MemberEndpoint(id);
         LogRecord.Vote vote = storage.recovered().vote();
         if (vote.term() == 0) {
-            return builder.setLocalEndpoint(self).setInitialGroupMembers(AbsentVoter.with(founders, founders));
+            return builder.setLocalEndpoint(self)
+                    .setInitialGroupMembers(SnapshotMarks.view(founders).getMembers());
         }
-        List<LogEntry> entries = storage.recovered().entries().stream()
-                .map(entry -> MODELS.createLogEntryBuilder()
-                        .setIndex(entry.index())
-                        .setTerm(Math.toIntExact(entry.term()))
-                        .setOperation(Operation.decode(entry.payload()))
-                        .build())
-                .toList();
-        SnapshotEntry snapshot = storage.recovered()
-                .snapshot()
-                .map(found -> snapshotEntry(found, partBytes))
-                .orElse(null);
+        SnapshotMeta start = startOfEngineLog();
         return builder.setRestoredState(new RestoredRaftState(
                 MODELS.createRaftEndpointPersistentStateBuilder()
                         .setLocalEndpoint(self)
-                        .setVoting(votes(storage))
+                        // Later entries change this themselves. With any other value, the engine would write down
+                        // the difference before it has a store.
+                        .setVoting(start.group().voters().contains(id))
                         .build(),
-                members(0, founders, founders),
+                SnapshotMarks.view(founders),
                 MODELS.createRaftTermPersistentStateBuilder()
                         .setTerm(Math.toIntExact(vote.term()))
                         .setVotedFor(vote.votedFor() == 0 ? null : new MemberEndpoint(vote.votedFor()))
                         .build(),
-                snapshot,
-                entries));
+                start.index() == 0 ? null : SnapshotMarks.of(start),
+                storage.recovered().entries().stream()
+                        .map(TransferMessages::entry)
+                        .toList()));
     }
 
-    // Whether this member votes as of the snapshot, or of the founding; later entries change that
-    // themselves. With any other value, the engine would write down the difference before it has a store.
-    private static boolean votes(Storage storage) {
-        MemberIdentity identity = storage.identity();
-        return storage.recovered()
-                .snapshot()
-                .map(snapshot -> snapshot.meta().group().voters())
-                .orElse(identity.founders())
-                .contains(identity.memberId());
+    /// Brings the replica to the place where the engine's log begins. For the engine's thread.
+    void recover(EngineStateMachine machine) {
+        machine.recover(storage.recovered().snapshot());
+        replay(entry -> machine.replay(entry.index(), Operation.decode(entry.payload())));
     }
 
-    private static SnapshotEntry snapshotEntry(Snapshot snapshot, int partBytes) {
-        SnapshotMeta meta = snapshot.meta();
-        SnapshotMeta.Group group = meta.group();
-        RaftGroupMembersView members =
-                members(group.sinceIndex(), endpoints(group.members()), endpoints(group.voters()));
-        int term = Math.toIntExact(meta.term());
-        List<SnapshotPart> parts = SnapshotPart.of(SnapshotSource.of(snapshot), snapshot.length(), partBytes);
-        List<SnapshotChunk> chunks = new ArrayList<>();
-        for (SnapshotPart part : parts) {
-            chunks.add(MODELS.createSnapshotChunkBuilder()
-                    .setIndex(meta.index())
-                    .setTerm(term)
-                    .setOperation(part)
-                    .setSnapshotChunkIndex(chunks.size())
-                    .setSnapshotChunkCount(parts.size())
-                    .setGroupMembersView(members)
-                    .build());
+    private SnapshotMeta snapshot() {
+        return storage.recovered().snapshot().map(Snapshot::meta).orElse(new SnapshotMeta(0, 0, founders));
+    }
+
+    private SnapshotMeta startOfEngineLog() {
+        SnapshotMeta[] last = {snapshot()};
+        replay(entry -> {
+            SnapshotMeta.Group group = Operation.decode(entry.payload()) instanceof GroupChangeEntry change
+                    ? new SnapshotMeta.Group(
+                            entry.index(),
+                            SnapshotMarks.ids(change.getMembers()),
+                            SnapshotMarks.ids(change.getVotingMembers()))
+                    : last[0].group();
+            last[0] = new SnapshotMeta(entry.index(), entry.term(), group);
+        });
+        return last[0];
+    }
+
+    private void replay(Consumer<LogRecord.Entry> to) {
+        try {
+            for (long next = snapshotIndex + 1; next <= engineAfter; ) {
+                List<LogRecord.Entry> some = storage.log().read(next, engineAfter, REPLAY_BYTES);
+                some.forEach(to);
+                next += some.size();
+            }
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot read the log in " + storage.log().directory() + ": " + Reason.of(e), e);
         }
-        return MODELS.createSnapshotEntryBuilder()
-                .setIndex(meta.index())
-                .setTerm(term)
-                .setSnapshotChunks(chunks)
-                .setGroupMembersView(members)
-                .build();
-    }
-
-    private static RaftGroupMembersView members(
-            long sinceIndex, List<RaftEndpoint> members, List<RaftEndpoint> voters) {
-        return MODELS.createRaftGroupMembersViewBuilder()
-                .setLogIndex(sinceIndex)
-                .setMembers(AbsentVoter.with(members, voters))
-                .setVotingMembers(AbsentVoter.with(voters, voters))
-                .build();
-    }
-
-    private static List<RaftEndpoint> endpoints(List<Long> ids) {
-        return ids.stream().map(id -> (RaftEndpoint) new MemberEndpoint(id)).toList();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Random;
 ///
 /// @param heartbeat the interval between a leader's heartbeats
 /// @param election how long a leader may be silent
-/// @param snapshotEntries the number of entries applied between two snapshots
+/// @param snapshotEntries the number of entries after which the log on the heap is trimmed, and a small state is saved
 public record EngineSettings(Duration heartbeat, Duration election, int snapshotEntries, EngineSizes sizes) {
     // A leader that has lost its followers accepts at most this many entries before it steps down.
     private static final int PENDING_ENTRIES = 4096;
@@ -31,8 +31,6 @@ public record EngineSettings(Duration heartbeat, Duration election, int snapshot
                 .setAppendEntriesRequestBatchSize(ENTRIES_A_REQUEST)
                 .setCommitCountToTakeSnapshot(snapshotEntries)
                 .setMaxPendingLogEntryCount(PENDING_ENTRIES + restoredEntries)
-                // Members take snapshots at different indices, so the parts of one snapshot cannot come
-                // from several members.
                 .setTransferSnapshotsFromFollowersEnabled(false)
                 .setRaftNodeReportPublishPeriodSecs(SECONDS_NEVER)
                 .build();

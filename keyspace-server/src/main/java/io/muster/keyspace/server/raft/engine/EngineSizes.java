@@ -4,7 +4,7 @@ package io.muster.keyspace.server.raft.engine;
 ///
 /// @param snapshotBytes the most bytes of entries between two snapshots, unless the state is larger
 /// @param logBytes the most bytes of applied log entries on the heap, however few entries that is
-/// @param partBytes the usual size of the parts in which a snapshot is sent
+/// @param partBytes the size of the parts in which a snapshot or the log on disk is sent
 public record EngineSizes(long snapshotBytes, long logBytes, int partBytes) {
     private static final long SNAPSHOT_BYTES = 64 << 20;
     private static final long LEAST_LOG_BYTES = 8 << 20;

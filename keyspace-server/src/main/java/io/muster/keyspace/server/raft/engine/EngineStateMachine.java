@@ -3,12 +3,13 @@ package io.muster.keyspace.server.raft.engine;
 import io.microraft.impl.statemachine.InternalCommitAware;
 import io.microraft.statemachine.StateMachine;
 import io.muster.keyspace.server.log.Snapshot;
-import io.muster.keyspace.server.log.SnapshotContent;
+import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.engine.Operation.Batch;
 import io.muster.keyspace.server.raft.engine.Operation.NewTerm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -25,31 +26,20 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
     }
 
     private final Replica replica;
-    private final SnapshotSaver saver;
-    private final EngineWatchdog watchdog;
     private final Consumer<Throwable> halt;
     private final Runnable movedOn;
     private final LongConsumer each;
-    private final int partBytes;
     private volatile long applied;
-    private long bytesSinceSnapshot;
+    private long appliedBytes;
 
-    /// @param partBytes the usual size of a snapshot's parts
+    // The entries that the replica had on its own disk at the start.
+    private long appliedBefore;
+
     /// @param movedOn called when something other than a batch is applied: the first entry of a term, a
     ///     change of the group, or a snapshot
     /// @param each called with the index of each applied entry, before the engine continues
-    EngineStateMachine(
-            Replica replica,
-            SnapshotSaver saver,
-            EngineWatchdog watchdog,
-            int partBytes,
-            Consumer<Throwable> halt,
-            Runnable movedOn,
-            LongConsumer each) {
-        this.partBytes = partBytes;
+    EngineStateMachine(Replica replica, Consumer<Throwable> halt, Runnable movedOn, LongConsumer each) {
         this.replica = replica;
-        this.saver = saver;
-        this.watchdog = watchdog;
         this.halt = halt;
         this.movedOn = movedOn;
         this.each = each;
@@ -60,9 +50,43 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         return applied;
     }
 
-    /// The bytes of entries applied since the last snapshot.
-    long bytesSinceSnapshot() {
-        return bytesSinceSnapshot;
+    /// The bytes of the batches that this process has applied.
+    long appliedBytes() {
+        return appliedBytes;
+    }
+
+    /// Reads a snapshot's state, on any thread. See [Replica#load].
+    static Runnable load(Replica replica, Snapshot snapshot) throws IOException {
+        try (InputStream state = snapshot.open()) {
+            return replica.load(state, snapshot.length(), snapshot.meta().index());
+        }
+    }
+
+    /// Gives the replica the state of the snapshot that the member starts from, unless it has that on its own disk.
+    void recover(Optional<Snapshot> newest) {
+        orHalt(() -> {
+            appliedBefore = replica.durableIndex().orElse(0);
+            Snapshot snapshot = newest.orElse(null);
+            if (snapshot == null || snapshot.meta().index() <= appliedBefore) {
+                return;
+            }
+            if (snapshot.length() == 0) {
+                throw new UnusableDataDir("the state on disk ends with entry " + appliedBefore
+                        + ", but the log continues after entry "
+                        + snapshot.meta().index()
+                        + "; restore the data directory, or remove it and let the member join again");
+            }
+            replica.makeRoom(snapshot.length());
+            load(replica, snapshot).run();
+        });
+    }
+
+    /// Applies an entry that comes before the engine's log.
+    void replay(long index, Operation operation) {
+        applied = index;
+        if (operation instanceof Batch batch) {
+            apply(index, batch);
+        }
     }
 
     @Override
@@ -70,13 +94,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         if (operation != ReadBarrier.INSTANCE) {
             orHalt(() -> {
                 switch ((Operation) operation) {
-                    case Batch batch -> {
-                        bytesSinceSnapshot += batch.encoded().length;
-                        // Set before the replica answers clients, because their responses contain the
-                        // index.
-                        applied = index;
-                        replica.apply(batch, index);
-                    }
+                    case Batch batch -> apply(index, batch);
                     case NewTerm _ -> {
                         applied = index;
                         movedOn.run();
@@ -100,30 +118,16 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
 
     @Override
     public void takeSnapshot(long index, Consumer<Object> parts) {
-        onSnapshot(() -> {
-            SnapshotContent image = replica.snapshot(index);
-            long bytesExpected = saver.lastBytes() + bytesSinceSnapshot;
-            SnapshotPart.of(SnapshotSource.of(image), bytesExpected, partBytes).forEach(parts);
-            bytesSinceSnapshot = 0;
+        orHalt(() -> {
+            throw new IllegalStateException("the log was not trimmed at entry " + index);
         });
     }
 
+    /// The replica has the state already: the engine's snapshots are only [marks][SnapshotMarks].
     @Override
     public void installSnapshot(long index, List<Object> parts) {
-        onSnapshot(() -> {
-            // All parts have the same source.
-            SnapshotSource source = ((SnapshotPart) parts.getFirst()).source();
-            Snapshot saved = source == null ? null : source.saved();
-            if (saved == null) {
-                throw new IOException("the snapshot at " + index + " was not saved before it was installed");
-            }
-            try (InputStream state = saved.open()) {
-                replica.restore(state, saved.length());
-            }
-            applied = index;
-            bytesSinceSnapshot = 0;
-            movedOn.run();
-        });
+        applied = index;
+        movedOn.run();
     }
 
     @Override
@@ -135,8 +139,13 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         void run() throws Exception;
     }
 
-    private void onSnapshot(Step step) {
-        watchdog.excuse(() -> orHalt(step));
+    private void apply(long index, Batch batch) {
+        appliedBytes += batch.encoded().length;
+        // Set before the replica answers clients, because their responses contain the index.
+        applied = index;
+        if (index > appliedBefore) {
+            replica.apply(batch, index);
+        }
     }
 
     private void orHalt(Step step) {

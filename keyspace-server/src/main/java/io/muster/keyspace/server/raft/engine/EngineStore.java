@@ -12,13 +12,11 @@ import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.log.WriteAheadLog;
 import java.io.IOException;
-import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The engine's store on disk.
 ///
@@ -27,20 +25,16 @@ import org.jspecify.annotations.Nullable;
 /// control returns.
 final class EngineStore implements RaftStore {
     private final Storage storage;
-    private final SnapshotSaver saver;
     private final Consumer<Throwable> halt;
     private final LongSupplier applied;
     private final DiskWait wait;
     private long loggedApplied;
 
-    private @Nullable IncomingSnapshot incoming;
-
     /// @param applied the Raft index up to which entries are applied
-    EngineStore(Storage storage, SnapshotSaver saver, DiskWait wait, Consumer<Throwable> halt, LongSupplier applied) {
+    EngineStore(Storage storage, DiskWait wait, Consumer<Throwable> halt, LongSupplier applied) {
         this.wait = wait;
         this.applied = applied;
         this.storage = storage;
-        this.saver = saver;
         this.halt = halt;
     }
 
@@ -75,7 +69,8 @@ final class EngineStore implements RaftStore {
     @Override
     public void persistAndFlushInitialGroupMembers(RaftGroupMembersView members) {
         onDisk(_ -> {
-            if (!Set.copyOf(storage.identity().founders()).equals(new HashSet<>(ids(members.getMembers())))) {
+            if (!Set.copyOf(storage.identity().founders())
+                    .equals(new HashSet<>(SnapshotMarks.ids(members.getMembers())))) {
                 throw new IllegalStateException("the engine takes " + members.getMembers() + " for the founders");
             }
         });
@@ -113,30 +108,24 @@ final class EngineStore implements RaftStore {
     @Override
     public void truncateLogEntriesUntil(long index) {}
 
+    // The engine's snapshots have no chunks, see [SnapshotMarks].
     @Override
-    public void persistSnapshotChunk(SnapshotChunk chunk) {
-        SnapshotPart part = (SnapshotPart) chunk.getOperation();
-        SnapshotSource source = part.source();
-        if (source == null) {
-            onDisk(log -> receive(log, chunk, part));
-        } else if (chunk.getSnapshotChunkIndex() == 0) {
-            // This member took the snapshot, so all parts have the same source.
-            saver.save(metaOf(chunk), source);
-        }
-    }
+    public void persistSnapshotChunk(SnapshotChunk chunk) {}
 
     @Override
-    public void deleteSnapshotChunks(long index, int count) {
-        forgetIncoming();
+    public void deleteSnapshotChunks(long index, int count) {}
+
+    /// Records that a durable snapshot from another member replaces the log up to its index.
+    void replaced(SnapshotMeta snapshot) {
+        onDisk(log -> {
+            log.append(new LogRecord.Replaced(snapshot.index(), snapshot.term()));
+            log.flush();
+        });
     }
 
-    /// Drops an incomplete snapshot from another member, if there is one.
-    void forgetIncoming() {
-        IncomingSnapshot given = incoming;
-        if (given != null) {
-            incoming = null;
-            onDisk(_ -> given.discard());
-        }
+    /// The index up to which entries are both applied and flushed.
+    long flushedApplied() {
+        return loggedApplied;
     }
 
     @Override
@@ -165,13 +154,6 @@ final class EngineStore implements RaftStore {
         return fits[0];
     }
 
-    /// Whether there is disk space to receive a snapshot of this size.
-    boolean hasSpaceForSnapshot(long bytes) {
-        boolean[] fits = new boolean[1];
-        onDisk(log -> fits[0] = storage.freeSpace().measure() > bytes + log.nextSegmentBytes());
-        return fits[0];
-    }
-
     /// Checks for free space again after the disk was full.
     void lookForRoom() {
         onDisk(WriteAheadLog::lookForRoom);
@@ -182,36 +164,5 @@ final class EngineStore implements RaftStore {
         if (applied.getAsLong() > loggedApplied) {
             flush();
         }
-        if (incoming != null && incoming.index() <= loggedApplied) {
-            // The missing entries have arrived without the snapshot, so its disk space can be freed.
-            forgetIncoming();
-        }
-    }
-
-    // The snapshot is saved before the log says that it replaces entries, and before the engine installs
-    // it.
-    private void receive(WriteAheadLog log, SnapshotChunk chunk, SnapshotPart part) throws IOException {
-        IncomingSnapshot receiving = incoming;
-        if (receiving == null) {
-            receiving = new IncomingSnapshot(storage, metaOf(chunk), part.count());
-            incoming = receiving;
-        }
-        if (receiving.add(part)) {
-            incoming = null;
-            saver.received(receiving.save());
-            log.append(new LogRecord.Replaced(chunk.getIndex(), chunk.getTerm()));
-        }
-    }
-
-    private static SnapshotMeta metaOf(SnapshotChunk chunk) {
-        RaftGroupMembersView group = chunk.getGroupMembersView();
-        return new SnapshotMeta(
-                chunk.getIndex(),
-                chunk.getTerm(),
-                new SnapshotMeta.Group(group.getLogIndex(), ids(group.getMembers()), ids(group.getVotingMembers())));
-    }
-
-    private static List<Long> ids(Collection<RaftEndpoint> members) {
-        return AbsentVoter.without(members).stream().map(MemberEndpoint::idOf).toList();
     }
 }

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.Storage;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +25,8 @@ public final class ForcedGroup {
     /// Does nothing to a member without a log. Open the storage again to read what was written.
     ///
     /// @param now the time stamp of the entries, unless an earlier entry has a later one
-    public static void write(Storage storage, Instant now) throws IOException {
+    /// @param more commands to apply once the member is alone
+    public static void write(Storage storage, Instant now, List<Command> more) throws IOException {
         Storage.Recovered recovered = storage.recovered();
         long term = recovered.vote().term();
         if (term == 0) {
@@ -42,14 +44,16 @@ public final class ForcedGroup {
         LOG.warn("forcing a new cluster of member {} alone, from Raft index {} on", self, last + 1);
         GroupChangeEntry alone = new GroupChangeEntry(GroupStep.PROMOTE, self, List.of(self), List.of(self));
         storage.log().append(new LogRecord.Entry(last + 1, term, alone.encoded()));
-        storage.log().append(new LogRecord.Entry(last + 2, term, farewell(identity, now)));
+        storage.log().append(new LogRecord.Entry(last + 2, term, farewell(identity, now, more)));
         // No other member is left that could send a log.
         storage.setLacking(false);
     }
 
-    private static byte[] farewell(MemberIdentity identity, Instant now) {
-        List<Command> commands = List.of(
+    private static byte[] farewell(MemberIdentity identity, Instant now, List<Command> more) {
+        List<Command> commands = new ArrayList<>();
+        commands.add(
                 new Command.ChangeMembers(new MemberChange.KeepOnly(identity.memberId()), identity.members(), false));
+        commands.addAll(more);
         // The batch has no origin, because no client waits for it.
         return Operation.Batch.of(0, 0, commands).at(now).encoded();
     }

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.raft.engine;
 
+import java.nio.ByteBuffer;
+
 /// The kinds of frames between members, in the first byte of a frame. Within one format, a number never
 /// changes its meaning.
 public final class FrameKind {
@@ -32,9 +34,15 @@ public final class FrameKind {
     /// Follows [#SHORT_OF_SPACE].
     public static final byte OF_MEMORY = 1;
 
-    /// The checksum of the sender's keyspace. Contains the Raft index, the snapshot format (1 byte) and the
-    /// checksum (4 bytes). Only sent to members that understand it.
+    /// The digest of one of the sender's stores. Contains the Raft index, the digest's format (1 byte) and the
+    /// digest (8 bytes). Receivers ignore unknown formats.
     public static final byte CHECKSUM = 9;
 
     private FrameKind() {}
+
+    /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.
+    public static boolean isSnapshot(ByteBuffer frame) {
+        int start = frame.position();
+        return frame.remaining() > 1 && frame.get(start) == MESSAGE && frame.get(start + 1) == MessageKind.SNAPSHOT;
+    }
 }

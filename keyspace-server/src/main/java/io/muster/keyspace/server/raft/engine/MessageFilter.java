@@ -3,8 +3,6 @@ package io.muster.keyspace.server.raft.engine;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
-import io.microraft.model.message.InstallSnapshotRequest;
-import io.microraft.model.message.InstallSnapshotResponse;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 
@@ -12,15 +10,12 @@ import io.microraft.model.message.RaftMessage;
 /// engine's thread.
 final class MessageFilter {
     private final EngineNode node;
-    private final EngineStore store;
     private final DiskSpaceGate spaceGate;
     private final SnapshotBoundary boundary;
     private final CommittedEntries committed;
-    private int termOfParts;
 
     MessageFilter(EngineNode node, EngineStore store, DiskSpaceGate spaceGate, SnapshotBoundary boundary) {
         this.node = node;
-        this.store = store;
         this.spaceGate = spaceGate;
         this.boundary = boundary;
         this.committed = new CommittedEntries(node, store);
@@ -34,19 +29,15 @@ final class MessageFilter {
             } else {
                 spaceGate.takeForASignOfLife(request);
             }
-        } else if (message instanceof InstallSnapshotRequest request) {
-            // A former leader may still send parts that were requested earlier.
-            if (request.isSenderLeader()) {
-                committed.check(request);
-                forgetPartsOfOtherTerms(request.getTerm());
-                if (!boundary.isBehind(request) && spaceGate.admits(request)) {
-                    node.handle(request);
-                }
-            }
         } else if (!isStale(message, node.term())) {
             learnTerm(message, node);
             node.handle(message);
         }
+    }
+
+    /// Passes on a request without its entries.
+    void takeForHeartbeat(AppendEntriesRequest request) {
+        spaceGate.takeForASignOfLife(request);
     }
 
     /// Takes over a newer term from a refused pre-vote, which the engine ignores. If this member has the
@@ -59,18 +50,6 @@ final class MessageFilter {
         }
     }
 
-    // The engine would mix the parts of one snapshot from two leaders, or from a restarted one, although
-    // their number and bytes may differ. It would also wait forever for the rest of a snapshot that is
-    // newer than the next leader's. Within a term there is one leader, and its snapshot of an index does
-    // not change.
-    private void forgetPartsOfOtherTerms(int term) {
-        if (term != termOfParts && term >= node.term()) {
-            termOfParts = term;
-            node.forgetSnapshotParts();
-            store.forgetIncoming();
-        }
-    }
-
     /// Whether a message acknowledges a request of an earlier term. The engine does not check this. It
     /// would count entries that have been removed since, and answer queries by responses to other queries
     /// with the same number. A pre-vote granted for the current term would count for the next one.
@@ -78,9 +57,8 @@ final class MessageFilter {
         if (message instanceof PreVoteResponse preVote) {
             return preVote.isGranted() && preVote.getTerm() <= term;
         }
-        boolean acknowledges = message instanceof AppendEntriesSuccessResponse
-                || message instanceof AppendEntriesFailureResponse
-                || message instanceof InstallSnapshotResponse;
+        boolean acknowledges =
+                message instanceof AppendEntriesSuccessResponse || message instanceof AppendEntriesFailureResponse;
         return acknowledges && message.getTerm() < term;
     }
 }

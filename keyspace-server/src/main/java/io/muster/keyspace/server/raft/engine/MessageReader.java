@@ -5,6 +5,7 @@ import io.microraft.model.RaftModelFactory;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
+import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
@@ -44,15 +45,7 @@ final class MessageReader {
                         .setQuerySequenceNumber(in.getLong())
                         .setFlowControlSequenceNumber(in.getLong())
                         .build();
-            case MessageKind.NOT_APPENDED ->
-                MODELS.createAppendEntriesFailureResponseBuilder()
-                        .setGroupId(MessageKind.GROUP)
-                        .setSender(sender)
-                        .setTerm(term)
-                        .setExpectedNextIndex(in.getLong())
-                        .setQuerySequenceNumber(in.getLong())
-                        .setFlowControlSequenceNumber(in.getLong())
-                        .build();
+            case MessageKind.NOT_APPENDED -> decodeRejection(sender, term, in);
             case MessageKind.SNAPSHOT -> decodeSnapshot(sender, term, in);
             case MessageKind.SNAPSHOT_WANTED ->
                 MODELS.createInstallSnapshotResponseBuilder()
@@ -131,6 +124,32 @@ final class MessageReader {
         return request.setLogEntries(entries).build();
     }
 
+    private static RaftMessage decodeRejection(RaftEndpoint sender, int term, ByteBuffer in) {
+        AppendEntriesFailureResponse response = MODELS.createAppendEntriesFailureResponseBuilder()
+                .setGroupId(MessageKind.GROUP)
+                .setSender(sender)
+                .setTerm(term)
+                .setExpectedNextIndex(in.getLong())
+                .setQuerySequenceNumber(in.getLong())
+                .setFlowControlSequenceNumber(in.getLong())
+                .build();
+        return in.hasRemaining() ? new CommitHint(response, in.getLong()) : response;
+    }
+
+    private static SnapshotPart decodePart(byte[] bytes, int number, int count, ByteBuffer in) {
+        if (number >= count) {
+            throw new IllegalArgumentException("part " + number + " of a snapshot of " + count + " parts");
+        }
+        if (!in.hasRemaining()) {
+            return new SnapshotPart(bytes, null, 0);
+        }
+        SnapshotPart.Manifest manifest = new SnapshotPart.Manifest(in.getLong(), in.getInt(), in.getInt());
+        if (manifest.partBytes() <= 0 || Math.ceilDiv(manifest.length(), manifest.partBytes()) != count) {
+            throw new IllegalArgumentException("snapshot of " + count + " parts with " + manifest);
+        }
+        return new SnapshotPart(bytes, manifest, in.getInt());
+    }
+
     private static RaftMessage decodeSnapshot(RaftEndpoint sender, int term, ByteBuffer in) {
         boolean leader = in.get() != 0;
         int snapshotTerm = in.getInt();
@@ -165,7 +184,7 @@ final class MessageReader {
                     .setSnapshotChunkIndex(number)
                     .setSnapshotChunkCount(count)
                     .setGroupMembersView(group)
-                    .setOperation(SnapshotPart.received(number, count, part))
+                    .setOperation(decodePart(part, number, count, in))
                     .build());
         }
         return request.build();

@@ -16,14 +16,15 @@ import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.muster.keyspace.server.peer.PeerLinks;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The encoder of the engine's messages as frames. A frame does not contain its sender, because the link
 /// knows it.
+///
+/// A reader ignores bytes after the fields that it knows. Version 1 builds know neither a [CommitHint] nor the
+/// manifest and checksum after a [SnapshotPart].
 final class MessageWriter {
     // A request carries at least one entry, and as many more as fit. The follower acknowledges these, and
     // the engine then sends the rest.
@@ -31,9 +32,7 @@ final class MessageWriter {
 
     private MessageWriter() {}
 
-    /// The frame of a message. It is null when the message carries a part of a snapshot that is not saved
-    /// yet or is damaged. The follower will ask for that part again.
-    static @Nullable ByteBuffer encode(RaftMessage message) throws IOException {
+    static ByteBuffer encode(RaftMessage message) {
         return switch (message) {
             case AppendEntriesRequest request -> encodeAppend(request);
             case AppendEntriesSuccessResponse response ->
@@ -42,12 +41,10 @@ final class MessageWriter {
                         .putLong(response.getQuerySequenceNumber())
                         .putLong(response.getFlowControlSequenceNumber())
                         .flip();
+            case CommitHint hint ->
+                encodeRejection(hint, 8).putLong(hint.committed()).flip();
             case AppendEntriesFailureResponse response ->
-                frame(MessageKind.NOT_APPENDED, response, 24)
-                        .putLong(response.getExpectedNextIndex())
-                        .putLong(response.getQuerySequenceNumber())
-                        .putLong(response.getFlowControlSequenceNumber())
-                        .flip();
+                encodeRejection(response, 0).flip();
             case InstallSnapshotRequest request -> encodeSnapshot(request);
             case InstallSnapshotResponse response ->
                 frame(MessageKind.SNAPSHOT_WANTED, response, 28)
@@ -110,22 +107,24 @@ final class MessageWriter {
         return frame.flip();
     }
 
-    private static @Nullable ByteBuffer encodeSnapshot(InstallSnapshotRequest request) throws IOException {
+    private static ByteBuffer encodeRejection(AppendEntriesFailureResponse response, int spare) {
+        return frame(MessageKind.NOT_APPENDED, response, 24 + spare)
+                .putLong(response.getExpectedNextIndex())
+                .putLong(response.getQuerySequenceNumber())
+                .putLong(response.getFlowControlSequenceNumber());
+    }
+
+    private static ByteBuffer encodeSnapshot(InstallSnapshotRequest request) {
         SnapshotChunk chunk = request.getSnapshotChunk();
-        byte[] part = new byte[0];
-        if (chunk != null) {
-            byte[] bytes = ((SnapshotPart) chunk.getOperation()).bytes();
-            if (bytes == null) {
-                return null;
-            }
-            part = bytes;
-        }
+        SnapshotPart part = chunk == null ? SnapshotPart.of(new byte[0], null) : (SnapshotPart) chunk.getOperation();
+        SnapshotPart.Manifest manifest = part.manifest();
+        int content = part.bytes().length + (manifest == null ? 0 : 8 + 4 + 4 + 4);
         RaftGroupMembersView group = request.getGroupMembersView();
         List<RaftEndpoint> members = AbsentVoter.without(group.getMembers());
         List<RaftEndpoint> voters = AbsentVoter.without(group.getVotingMembers());
         int ids = request.getSnapshottedMembers().size() + members.size() + voters.size();
         ByteBuffer frame = frame(
-                        MessageKind.SNAPSHOT, request, 1 + 4 + 8 + 4 + 8 + 8 + 8 + 12 + 8 * ids + 4 + 4 + part.length)
+                        MessageKind.SNAPSHOT, request, 1 + 4 + 8 + 4 + 8 + 8 + 8 + 12 + 8 * ids + 4 + 4 + content)
                 .put(flag(request.isSenderLeader()))
                 .putInt(request.getSnapshotTerm())
                 .putLong(request.getSnapshotIndex())
@@ -137,7 +136,14 @@ final class MessageWriter {
         putIds(frame, members);
         putIds(frame, voters);
         frame.putInt(chunk == null ? -1 : chunk.getSnapshotChunkIndex());
-        return frame.putInt(part.length).put(part).flip();
+        frame.putInt(part.bytes().length).put(part.bytes());
+        if (manifest != null) {
+            frame.putLong(manifest.length())
+                    .putInt(manifest.checksum())
+                    .putInt(manifest.partBytes())
+                    .putInt(part.checksum());
+        }
+        return frame.flip();
     }
 
     private static ByteBuffer frame(byte kind, RaftMessage message, int size) {

@@ -1,8 +1,6 @@
 package io.muster.keyspace.server.raft.engine;
 
-import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
-import io.microraft.RaftRole;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.NotLeaderException;
 import io.microraft.model.message.RaftMessage;
@@ -10,17 +8,13 @@ import io.microraft.report.RaftNodeReport;
 import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.muster.keyspace.server.log.Halt;
 import io.muster.keyspace.server.log.Storage;
-import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.Scheduler;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /// MicroRaft safely: [EngineClock], [EngineStore], [EngineStateMachine], [MessageFilter],
 /// [SnapshotBoundary], [LostLeader], [UndecidedElection], [GrantedVote], [ReadIndexRounds],
 /// [EngineMembership], [Reconfiguration], [AbsentVoter], [EmptyLog], [FirstElection], [ForgottenEntries],
-/// [ContradictedChange], [EarlySnapshot].
+/// [StateTransfer].
 public final class MicroRaftEngine implements RaftEngine {
     private static final Logger LOG = LoggerFactory.getLogger(MicroRaftEngine.class);
     private static final Duration PATIENCE_TO_STOP = Duration.ofSeconds(10);
@@ -37,32 +31,29 @@ public final class MicroRaftEngine implements RaftEngine {
     private final Outbox outbox;
     private final EngineTransport transport;
     private final GrantedVote vote;
-    private final Halt halt;
+    private final EngineHalt halt;
     private final EngineSettings settings;
     private final Scheduler scheduler;
     private final EngineThread thread;
     private final EngineStateMachine machine;
-    private final SnapshotSaver saver;
+    private final EngineRestore restore;
     private final EngineStore store;
     private final EngineNode node;
-    private final MessageFilter filter;
     private final EmptyLog emptyLog;
     private final FirstElection firstElection;
     private final LostLeader lostLeader;
+    private final SilentVoters silentVoters;
     private final UnappliedEntries unapplied;
     private final DiskSpaceGate spaceGate;
     private final DiskWait diskWait;
     private final SlowDiskHeartbeat heartbeat;
-    private final LogSizeTrigger sizeTrigger;
-    private final EarlySnapshot earlySnapshot;
-    private final SnapshotRenewal renewal;
+    private final StateTransfer transfer;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
     private final long committed;
     private final ElectionLog roles;
     private final EngineWatchdog watchdog = new EngineWatchdog();
-    private final AtomicBoolean halted = new AtomicBoolean();
 
     /// Creates an engine that continues from the recovered state of `storage`. It does nothing before
     /// [#start].
@@ -77,26 +68,18 @@ public final class MicroRaftEngine implements RaftEngine {
         this.scheduler = scheduler;
         this.outbox = outbox;
         this.replica = replica;
-        this.halt = halt;
+        this.halt = new EngineHalt(halt);
         this.settings = settings;
         EngineClock clock = new EngineClock(settings.heartbeat(), scheduler::nanoTime);
         long self = storage.identity().memberId();
         this.vote = new GrantedVote(self, clock, clock.engineMillis(settings.election()));
-        this.transport = new EngineTransport(outbox, appends, vote, watchdog, this::mayStand, this::limited);
+        this.transport = new EngineTransport(outbox, appends, vote, this::instead, this::mayStand, this::limited);
         this.roles = new ElectionLog(self);
         this.thread =
                 new EngineThread(scheduler.newLoop("raft-" + Long.toHexString(self), this::halt), clock, this::delayed);
-        this.saver = new SnapshotSaver(storage, scheduler, this::halt);
-        this.machine = new EngineStateMachine(
-                replica,
-                saver,
-                watchdog,
-                settings.sizes().partBytes(),
-                this::halt,
-                this::groupMayHaveChanged,
-                this::applied);
+        this.machine = new EngineStateMachine(replica, this::halt, this::groupMayHaveChanged, this::applied);
         this.diskWait = new DiskWait(clock, settings.diskWaitMax(), scheduler::nanoTime);
-        this.store = new EngineStore(storage, saver, diskWait, this::halt, machine::applied);
+        this.store = new EngineStore(storage, diskWait, this::halt, machine::applied);
         Storage.Recovered recovered = storage.recovered();
         this.committed = recovered.committed();
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
@@ -110,19 +93,28 @@ public final class MicroRaftEngine implements RaftEngine {
                 .setTransport(transport)
                 .setModelFactory(new GroupChangeEntry.Models())
                 .setRaftNodeReportListener(this::reported);
-        this.node = new EngineNode(
-                EngineRestore.begin(builder, storage, settings.sizes().partBytes())
-                        .build());
+        this.restore = new EngineRestore(storage);
+        this.node = new EngineNode(restore.begin(builder).build());
         this.unapplied = new UnappliedEntries(node);
         this.spaceGate = new DiskSpaceGate(node, unapplied, store);
-        this.filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
+        MessageFilter filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
         this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
         this.lostLeader = new LostLeader(node);
+        this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
         this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
-        this.earlySnapshot = new EarlySnapshot(node, machine, store, settings);
-        this.sizeTrigger = new LogSizeTrigger(node, settings, machine, saver);
-        this.renewal = new SnapshotRenewal(node, store, storage.snapshots(), settings);
+        this.transfer = new StateTransfer(
+                node,
+                thread,
+                machine,
+                store,
+                filter,
+                storage,
+                replica,
+                settings,
+                scheduler,
+                transport::send,
+                this::halt);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);
         storage.forgetRecoveredEntries();
@@ -131,13 +123,13 @@ public final class MicroRaftEngine implements RaftEngine {
     /// Starts to take part in the group. Completes when all entries that this member knows to be committed
     /// are applied.
     public CompletableFuture<Void> start() {
-        thread.loop().start();
         heartbeat.start(watchdog);
         repeat(
                 () -> {
                     lostLeader.tick();
-                    sizeTrigger.tick();
-                    watchdog.excuse(renewal::tick); // also reports progress
+                    silentVoters.tick();
+                    transfer.tick();
+                    watchdog.progressed();
                     store.noteApplied();
                     store.lookForRoom();
                 },
@@ -145,13 +137,24 @@ public final class MicroRaftEngine implements RaftEngine {
         CompletableFuture<Void> started = new CompletableFuture<>();
         // This must be one task: another member can make this one a candidate at any moment, and a
         // candidate applies nothing.
-        thread.submit(() -> thread.withoutQueueing(() -> {
+        thread.submit(() -> recover(started));
+        thread.loop().start();
+        return started;
+    }
+
+    private void recover(CompletableFuture<Void> started) {
+        try {
+            watchdog.excuse(() -> restore.recover(machine));
+        } catch (RuntimeException | Error fault) {
+            startedWith(fault, started);
+            return;
+        }
+        thread.withoutQueueing(() -> {
             var _ = node.node()
                     .start()
                     .thenRun(this::applyWhatIsCommitted)
                     .whenComplete((_, fault) -> startedWith(fault, started));
-        }));
-        return started;
+        });
     }
 
     private void startedWith(@Nullable Throwable fault, CompletableFuture<Void> started) {
@@ -174,16 +177,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public RaftStatus status() {
-        var term = node.node().getTerm();
-        RaftEndpoint leader = term.getLeaderEndpoint();
-        RaftRole role = node.role();
-        return new RaftStatus(
-                role == RaftRole.LEADER
-                        ? MemberRole.LEADER
-                        : role == RaftRole.CANDIDATE ? MemberRole.CANDIDATE : MemberRole.FOLLOWER,
-                term.getTerm(),
-                machine.applied(),
-                leader == null ? 0 : MemberEndpoint.idOf(leader));
+        return node.status(machine.applied());
     }
 
     @Override
@@ -231,17 +225,44 @@ public final class MicroRaftEngine implements RaftEngine {
         thread.submit(() -> thread.withoutQueueing(() -> hear(message)));
     }
 
+    /// Handles a message if its sender is trusted when the engine's thread gets to it.
+    ///
+    /// @throws IllegalArgumentException when the bytes are not a message
+    public void receive(long from, ByteBuffer bytes, Supplier<Trust> trust) {
+        RaftMessage message = MessageReader.decode(from, bytes);
+        transport.received(message);
+        thread.submit(() -> {
+            if (trust.get().admits(message)) {
+                thread.withoutQueueing(() -> hear(message));
+            }
+        });
+    }
+
+    /// The index of the last entry, or of the snapshot when no entry follows it.
+    public long lastIndex() {
+        return node.lastIndex();
+    }
+
+    /// For the engine's thread.
+    public LogStart logStart() {
+        return LogStart.of(node);
+    }
+
+    /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
+    public void distrustLog() {
+        emptyLog.distrust();
+    }
+
     private void hear(RaftMessage message) {
-        ContradictedChange.lookAt(message, node);
         ForgottenEntries.lookAt(message, node);
         if (!vote.ignores(message)) {
-            emptyLog.hear(message, allowed -> firstElection.hear(allowed, filter::handle));
+            emptyLog.hear(message, allowed -> firstElection.hear(allowed, transfer::handle));
         }
     }
 
     private void applied(long index) {
         watchdog.progressed();
-        earlySnapshot.applied(index);
+        transfer.applied(index);
     }
 
     private Runnable delayed(Runnable task) {
@@ -250,7 +271,11 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // The transport is created first.
     private RaftMessage limited(RaftMessage response) {
-        return emptyLog.limited(response);
+        return CommitHint.addTo(emptyLog.limited(response), node.commitIndex());
+    }
+
+    private RaftMessage instead(long to, RaftMessage message) {
+        return transfer.instead(to, message);
     }
 
     /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
@@ -271,7 +296,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // In Raft, a member may vote before it knows that it is a voter, but it may not stand for election.
     private boolean mayStand() {
-        return emptyLog.counts() && node.isVoter();
+        return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
     }
 
     /// Handles a heartbeat of a member whose disk is slow.
@@ -315,12 +340,12 @@ public final class MicroRaftEngine implements RaftEngine {
 
     /// Soon drops as much of the log as possible, because memory is short.
     public void relieveMemory() {
-        thread.submit(earlySnapshot::relieve);
+        thread.submit(transfer::relieveMemory);
     }
 
     /// Retries to save a snapshot for which there was no space.
     public void retrySnapshot() {
-        saver.retry();
+        thread.submit(transfer::retrySnapshot);
     }
 
     @Override
@@ -331,17 +356,7 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public CompletableFuture<Boolean> handOver(LongPredicate suited) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        thread.submit(() -> {
-            Optional<RaftEndpoint> heir = bestPrepared(suited);
-            if (heir.isEmpty()) {
-                result.complete(false);
-            } else {
-                LOG.info("handing leadership over to={}", heir.get());
-                var _ = node.node()
-                        .transferLeadership(heir.get())
-                        .whenComplete((_, fault) -> result.complete(fault == null));
-            }
-        });
+        thread.submit(() -> Handover.start(node, outbox, suited, result));
         return result;
     }
 
@@ -354,15 +369,7 @@ public final class MicroRaftEngine implements RaftEngine {
             thread.loop().stopNow();
         }
         heartbeat.close();
-        saver.close();
-    }
-
-    private Optional<RaftEndpoint> bestPrepared(LongPredicate suited) {
-        return node.otherVoters().stream()
-                .filter(member -> node.isLeader()
-                        && outbox.isConnected(MemberEndpoint.idOf(member))
-                        && suited.test(MemberEndpoint.idOf(member)))
-                .max(Comparator.comparingLong(node::matchIndex));
+        transfer.close();
     }
 
     private void reported(RaftNodeReport report) {
@@ -384,16 +391,6 @@ public final class MicroRaftEngine implements RaftEngine {
     /// hide its cause.
     public void halt(Throwable fault) {
         thread.loop().stopNow();
-        if (halted.getAndSet(true)) {
-            return;
-        }
-        LOG.error("the member cannot go on", fault);
-        halt.halt("member halted, so that it acknowledges nothing it could lose: " + describe(fault));
-    }
-
-    private static String describe(Throwable fault) {
-        String message = fault.getMessage();
-        boolean forOperators = fault instanceof IOException || fault instanceof UnusableDataDir;
-        return message == null || !forOperators ? fault.toString() : message;
+        halt.once(fault);
     }
 }

@@ -10,7 +10,7 @@ public interface Outbox {
     /// Whether frames probably reach the member.
     boolean isConnected(long to);
 
-    /// Whether the member has shown that it understands all frames and entries of this build. An older
-    /// build never does; unknown ones would make it close the link or stop.
-    boolean isUnderstood(long by);
+    /// The highest cluster version that the member supports; 0 when it is not connected. A frame of a higher
+    /// version would make it close the link.
+    int versionOf(long member);
 }

@@ -4,10 +4,11 @@ import io.muster.keyspace.server.log.SnapshotContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
-/// The state that the log's entries change, as the engine sees it. Called on the engine's thread only. Any
-/// exception stops the member, because its state would be wrong.
+/// The state that the log's entries change, as the engine sees it. Called on the engine's thread, except
+/// [#load]. Any exception stops the member, because its state would be wrong.
 public interface Replica {
     /// The time stamp for a batch that is about to be appended.
     ///
@@ -27,8 +28,24 @@ public interface Replica {
     /// @param raftIndex the last applied entry
     SnapshotContent snapshot(long raftIndex);
 
-    /// Replaces the state with that of a snapshot.
+    /// The committed cluster version.
+    int clusterVersion();
+
+    /// The last entry whose effect survives a crash without the log; empty for a state that is only in memory.
+    ///
+    /// The log of a replica that has one is truncated up to it without a [#snapshot], and a start applies only
+    /// later entries. Snapshots are then taken only for other members.
+    default OptionalLong durableIndex() {
+        return OptionalLong.empty();
+    }
+
+    /// Announces a [#load] of this many bytes. The replica may drop its state if there is no room for both.
+    default void makeRoom(long length) {}
+
+    /// Reads the state of a snapshot, on any thread. Nothing is applied until the result has run.
     ///
     /// @param length the length of the snapshot in bytes
-    void restore(InputStream snapshot, long length) throws IOException;
+    /// @param raftIndex the last entry in the snapshot
+    /// @return a short task for the engine's thread that replaces the present state
+    Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException;
 }

@@ -3,7 +3,6 @@ package io.muster.keyspace.server.raft.engine;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
-import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -22,9 +21,6 @@ import java.util.function.BiConsumer;
 /// of the request past the snapshot. Entries in the log that contradict the request from its first entry on
 /// are removed first, as Raft requires. If a request starts before the whole log, the entries in the
 /// snapshot are omitted: they are committed, so the leader has the same ones.
-///
-/// MicroRaft also ignores a snapshot that is older than the follower's committed entries, without a response.
-/// The leader would send it forever. So the follower says how far it has got.
 final class SnapshotBoundary {
     private final EngineNode node;
     private final BiConsumer<Long, RaftMessage> send;
@@ -60,20 +56,6 @@ final class SnapshotBoundary {
             node.truncateFrom(request.getPreviousLogIndex() + 1);
             node.handle(request);
         }
-    }
-
-    /// Handles a leader's snapshot if this member has committed more than that. Returns whether it has.
-    boolean isBehind(InstallSnapshotRequest request) {
-        boolean behind = request.getTerm() >= node.term() && request.getSnapshotIndex() < node.commitIndex();
-        if (behind) {
-            answer(
-                    request.getSender(),
-                    request.getTerm(),
-                    node.commitIndex(),
-                    request.getQuerySequenceNumber(),
-                    request.getFlowControlSequenceNumber());
-        }
-        return behind;
     }
 
     private boolean beginsBeforeTheLog(AppendEntriesRequest request) {
@@ -114,22 +96,9 @@ final class SnapshotBoundary {
     // The engine gets a heartbeat from the leader. Its response, "I have nothing", does no harm, and ours
     // contains more.
     private void answer(AppendEntriesRequest probe, long known) {
-        answer(
-                probe.getSender(),
-                probe.getTerm(),
-                known,
-                probe.getQuerySequenceNumber(),
-                probe.getFlowControlSequenceNumber());
-    }
-
-    private void answer(RaftEndpoint leader, int term, long known, long queryNumber, long flowControlNumber) {
-        node.handle(node.models()
-                .createAppendEntriesRequestBuilder()
-                .setGroupId(MessageKind.GROUP)
-                .setSender(leader)
-                .setTerm(term)
-                .setLogEntries(List.of())
-                .build());
+        RaftEndpoint leader = probe.getSender();
+        int term = probe.getTerm();
+        node.handle(TransferMessages.probe(leader, term, 0, 0).build());
         if (node.term() == term) {
             send.accept(
                     MemberEndpoint.idOf(leader),
@@ -139,8 +108,8 @@ final class SnapshotBoundary {
                             .setSender(node.node().getLocalEndpoint())
                             .setTerm(term)
                             .setLastLogIndex(known)
-                            .setQuerySequenceNumber(queryNumber)
-                            .setFlowControlSequenceNumber(flowControlNumber)
+                            .setQuerySequenceNumber(probe.getQuerySequenceNumber())
+                            .setFlowControlSequenceNumber(probe.getFlowControlSequenceNumber())
                             .build());
         }
     }

@@ -1,71 +1,66 @@
 package io.muster.keyspace.server.raft.engine;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// A part of a snapshot for a member that lags behind. The heap does not hold the state itself: a part is
-/// read from the snapshot's file when it is sent.
+/// The content of one part of a snapshot, on its way between two members.
 final class SnapshotPart {
-    private final int number;
-    private final int count;
-    private volatile @Nullable SnapshotSource source;
-    private volatile byte @Nullable [] received;
+    private final byte[] bytes;
+    private final @Nullable Manifest manifest;
+    private final int checksum;
 
-    private SnapshotPart(int number, int count, @Nullable SnapshotSource source, byte @Nullable [] received) {
-        this.number = number;
-        this.count = count;
-        this.source = source;
-        this.received = received;
-    }
-
-    /// Splits a snapshot into parts of about the usual size. Their number must be known before the snapshot
-    /// is encoded, so all parts are equally large.
+    /// Identifies a snapshot's content, so that a transfer can be resumed and verified.
     ///
-    /// @param partBytes the usual size
-    static List<SnapshotPart> of(SnapshotSource source, long bytesExpected, int partBytes) {
-        int count = Math.clamp(bytesExpected / partBytes + 1, 1, 1 << 16);
-        return IntStream.range(0, count)
-                .mapToObj(number -> new SnapshotPart(number, count, source, null))
-                .toList();
+    /// @param checksum the CRC32C of the whole content
+    /// @param partBytes the size of every part but the last
+    record Manifest(long length, int checksum, int partBytes) {
+        int parts() {
+            return Math.toIntExact(Math.ceilDiv(length, partBytes));
+        }
+
+        long offset(int part) {
+            return (long) part * partBytes;
+        }
+
+        int size(int part) {
+            return (int) Math.min(partBytes, length - offset(part));
+        }
     }
 
-    /// A part that another member has sent.
-    static SnapshotPart received(int number, int count, byte[] bytes) {
-        return new SnapshotPart(number, count, null, bytes);
+    /// @param manifest null for a part from a version 1 build, which sends no checksums either
+    /// @param checksum the CRC32C that the sender has computed of `bytes`
+    SnapshotPart(byte[] bytes, @Nullable Manifest manifest, int checksum) {
+        this.bytes = bytes;
+        this.manifest = manifest;
+        this.checksum = checksum;
     }
 
-    int number() {
-        return number;
+    static SnapshotPart of(byte[] bytes, @Nullable Manifest manifest) {
+        return new SnapshotPart(bytes, manifest, checksumOf(bytes));
     }
 
-    /// The number of parts in the snapshot.
-    int count() {
-        return count;
+    /// Do not modify the result.
+    byte[] bytes() {
+        return bytes;
     }
 
-    /// The source of the part; null for a received part that is not written yet.
     @Nullable
-    SnapshotSource source() {
-        return source;
+    Manifest manifest() {
+        return manifest;
     }
 
-    /// The bytes of a received part that is not written yet; otherwise null.
-    byte @Nullable [] received() {
-        return received;
+    int checksum() {
+        return checksum;
     }
 
-    /// Makes a received part read its bytes from this file.
-    void writtenTo(SnapshotSource file) {
-        source = file;
-        received = null;
+    /// Whether this is what the sender has read as the part with this number.
+    boolean isIntact(int number) {
+        return manifest == null || (bytes.length == manifest.size(number) && checksum == checksumOf(bytes));
     }
 
-    /// The part's bytes; null while the snapshot is not saved yet, or when it is damaged.
-    byte @Nullable [] bytes() throws IOException {
-        byte[] bytes = received;
-        SnapshotSource from = source;
-        return bytes != null || from == null ? bytes : from.part(number, count);
+    private static int checksumOf(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return (int) crc.getValue();
     }
 }

@@ -1,115 +1,90 @@
 package io.muster.keyspace.server.raft.engine;
 
 import io.muster.keyspace.server.log.OutOfSpace;
-import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
-import io.muster.keyspace.server.loop.EventLoop;
-import io.muster.keyspace.server.loop.Scheduler;
-import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
+import io.muster.keyspace.server.process.Reason;
+import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The thread that encodes and saves snapshots. The engine's thread only provides an image of the state.
-/// The log before a snapshot is kept until the snapshot is durable.
-final class SnapshotSaver implements AutoCloseable {
+/// Encodes and saves snapshots in the background, one at a time. The log before a snapshot is kept until the
+/// snapshot is durable. For the engine's thread.
+final class SnapshotSaver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSaver.class);
-    private static final Duration MOST_PATIENCE = Duration.ofSeconds(30);
 
     private final Storage storage;
-    private final Consumer<Throwable> halt;
-    private final Scheduler scheduler;
-    private final EventLoop loop;
-    private volatile long lastBytes;
-    private volatile boolean closed;
+    private final Worker worker;
+    private final Runnable onSaved;
 
     // The newest unsaved snapshot. Older ones need not be saved.
-    private final AtomicReference<@Nullable Waiting> waiting = new AtomicReference<>();
-    private final AtomicBoolean unsaved = new AtomicBoolean();
-    private boolean logged;
+    private @Nullable Unsaved waiting;
+    private boolean saving;
+    private boolean lacksSpace;
 
-    private record Waiting(SnapshotMeta meta, SnapshotSource source) {}
+    private record Unsaved(SnapshotMeta meta, SnapshotContent content) {}
 
-    SnapshotSaver(Storage storage, Scheduler scheduler, Consumer<Throwable> halt) {
-        this.scheduler = scheduler;
+    /// @param onSaved called when a snapshot has become durable
+    SnapshotSaver(Storage storage, Worker worker, Runnable onSaved) {
         this.storage = storage;
-        this.halt = halt;
-        storage.recovered().snapshot().ifPresent(found -> lastBytes = found.length());
-        this.loop = scheduler.newLoop("snapshot-saver", halt);
-        loop.start();
+        this.worker = worker;
+        this.onSaved = onSaved;
     }
 
-    /// The size of the newest snapshot.
-    long lastBytes() {
-        return lastBytes;
+    /// Saves a snapshot. Without enough space, the log and the previous snapshots are kept, and [#retry] tries
+    /// again.
+    void save(SnapshotMeta meta, SnapshotContent content) {
+        waiting = new Unsaved(meta, content);
+        retry();
     }
 
-    /// Saves a snapshot of this member's state in the background. Without enough space, the log and the
-    /// previous snapshots are kept, and [#retry] tries again.
-    void save(SnapshotMeta meta, SnapshotSource source) {
-        waiting.set(new Waiting(meta, source));
-        loop.execute(this::saveNewest);
+    boolean isSaving() {
+        return saving;
     }
 
-    /// Retries to save a snapshot that there was no space for, if there seems to be space.
+    /// Whether the last attempt failed for lack of space.
+    boolean lacksSpace() {
+        return lacksSpace;
+    }
+
+    /// Starts to save the waiting snapshot, if there is one.
     void retry() {
-        if (unsaved.getAndSet(false) && !closed) {
-            loop.execute(this::saveNewest);
+        Unsaved next = waiting;
+        if (next != null && !saving) {
+            saving = true;
+            worker.run(() -> write(next), obstacle -> finished(next, obstacle));
         }
     }
 
-    private void saveNewest() {
-        Waiting next = waiting.get();
-        SnapshotContent image = next == null ? null : next.source.image();
-        if (next == null || image == null || closed) {
-            return;
+    // Returns why there is no space; empty when the snapshot is saved.
+    private Optional<String> write(Unsaved snapshot) throws IOException {
+        // A snapshot that may not fit must not use up the space that the log still needs.
+        if (storage.freeSpace().measure() < storage.wantedBytes()) {
+            return Optional.of("not enough space for the snapshot and the log");
         }
         try {
-            // A snapshot that may not fit must not use up the space that the log still needs.
-            if (storage.freeSpace().measure() < storage.wantedBytes()) {
-                later("not enough space for the snapshot and the log");
-                return;
-            }
-            Snapshot saved = storage.save(next.meta, image);
-            lastBytes = saved.length();
-            next.source.savedAs(saved);
-            waiting.compareAndSet(next, null);
-            logged = false;
+            storage.save(snapshot.meta, snapshot.content);
+            return Optional.empty();
         } catch (OutOfSpace e) {
-            later(e.getMessage());
-        } catch (Throwable fault) {
-            halt.accept(fault);
+            return Optional.of(Reason.of(e));
         }
     }
 
-    private void later(@Nullable String reason) {
-        unsaved.set(true);
-        if (!logged) {
-            logged = true;
-            LOG.warn("the snapshot waits for free space, and the log is kept until then: {}", reason);
+    private void finished(Unsaved snapshot, Optional<String> obstacle) {
+        saving = false;
+        if (obstacle.isPresent() && !lacksSpace) {
+            LOG.warn("the snapshot waits for free space, and the log is kept until then: {}", obstacle.get());
         }
-    }
-
-    /// Records a saved snapshot from another member.
-    void received(Snapshot saved) {
-        lastBytes = saved.length();
-    }
-
-    /// Waits for the snapshot that is being saved, and saves no more.
-    @Override
-    public void close() {
-        closed = true;
-        CompletableFuture<Void> idle = new CompletableFuture<>();
-        loop.execute(() -> idle.complete(null));
-        if (!loop.isStopped() && !scheduler.await(idle, MOST_PATIENCE)) {
-            LOG.warn("a snapshot is still being saved");
+        lacksSpace = obstacle.isPresent();
+        if (!lacksSpace) {
+            if (snapshot.equals(waiting)) {
+                waiting = null;
+            }
+            onSaved.run();
+            retry();
         }
-        loop.stopNow();
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft.engine;
 
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.log.SnapshotContent;
 import java.io.InputStream;
 import java.time.Instant;
@@ -26,7 +27,12 @@ record BrokenReplica(RuntimeException broken) implements Replica {
     }
 
     @Override
-    public void restore(InputStream snapshot, long length) {
+    public int clusterVersion() {
+        return ClusterRecord.LATEST_VERSION;
+    }
+
+    @Override
+    public Runnable load(InputStream snapshot, long length, long raftIndex) {
         throw broken;
     }
 }

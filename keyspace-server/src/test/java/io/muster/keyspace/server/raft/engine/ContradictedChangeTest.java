@@ -15,11 +15,14 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.muster.keyspace.fixture.StoreImages;
+import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.store.Store;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -64,6 +67,23 @@ class ContradictedChangeTest {
         }
     }
 
+    /// The state cannot be loaded, so the member halts between saving and installing the snapshot.
+    @Test
+    void entriesThatASavedSnapshotContradictsDoNotSurviveACrash() throws Exception {
+        try (ScriptedMember member = ScriptedMember.start(root, 0)) {
+            List<LogEntry> entries = LongStream.rangeClosed(1, SNAPSHOT + 2)
+                    .mapToObj(index -> BenchNode.entry(index, 1))
+                    .toList();
+            member.receive(append(SECOND, 1, 0, entries, 0));
+            var state = new ScriptedLeader.State(SNAPSHOT, 2, List.of(SnapshotPart.of(new byte[8], null)));
+            member.receive(new ScriptedLeader(THIRD, 2).part(state, 0));
+            Eventually.await("the halt", () -> !member.halts().isEmpty());
+        }
+        Storage.Recovered recovered = ScriptedMember.recovered(root);
+        assertEquals(SNAPSHOT, recovered.snapshot().orElseThrow().meta().index());
+        assertEquals(List.of(), recovered.entries());
+    }
+
     private static LogEntry change(long index, GroupStep step, List<RaftEndpoint> voters) {
         return MODELS.createLogEntryBuilder()
                 .setIndex(index)
@@ -106,7 +126,7 @@ class ContradictedChangeTest {
                         .setSnapshotChunkIndex(0)
                         .setSnapshotChunkCount(1)
                         .setGroupMembersView(group)
-                        .setOperation(SnapshotPart.received(0, 1, state))
+                        .setOperation(SnapshotPart.of(state, null))
                         .build())
                 .setSnapshottedMembers(List.of(THIRD))
                 .setGroupMembersView(group)

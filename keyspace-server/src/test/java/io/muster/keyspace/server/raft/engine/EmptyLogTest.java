@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A member of three begins without a log: it is new, or has lost its disk.
 class EmptyLogTest {
@@ -100,6 +102,23 @@ class EmptyLogTest {
         assertTrue(bench.lastSent(VoteResponse.class).isGranted());
     }
 
+    /// Member 2 led term 1, and its election in term 2 was cut short by this member's restart.
+    @Test
+    void aLaterVoteDoesNotHideWhoWasElectedFirst() {
+        EmptyLog restarted =
+                new EmptyLog(bench.inner(), recovered(new LogRecord.Vote(1, 2), new LogRecord.Vote(2, 2)), _ -> {});
+        bench.tasks.withoutQueueing(() -> restarted.hear(vote(SECOND, 3, 1, 1), bench.node::handle));
+        assertTrue(bench.lastSent(VoteResponse.class).isGranted());
+    }
+
+    /// It led term 1 and lost power after it had sent its first entry, but before the fsync.
+    @Test
+    void aFirstLeaderThatLostItsOwnEntryStillVotes() {
+        EmptyLog restarted = new EmptyLog(bench.inner(), recovered(new LogRecord.Vote(1, 1)), _ -> {});
+        bench.tasks.withoutQueueing(() -> restarted.hear(vote(SECOND, 2, 1, 1), bench.node::handle));
+        assertTrue(bench.lastSent(VoteResponse.class).isGranted());
+    }
+
     /// The leader may have been replaced while this member was away, and this member have acknowledged what it has
     /// forgotten to the next one.
     @Test
@@ -156,6 +175,36 @@ class EmptyLogTest {
         }
     }
 
+    /// The learner may have been promoted and have led a later term, with this member's forgotten vote.
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1})
+    void aThirdMemberEndsTheExemptionOfAGroupOfTwo(long commit) {
+        BenchNode pair = BenchNode.founded(List.of(BenchNode.SELF, SECOND));
+        EmptyLog one = new EmptyLog(pair.inner(), recovered(), _ -> {});
+        GroupChangeEntry learner = new GroupChangeEntry(
+                GroupStep.ADD_LEARNER,
+                new MemberEndpoint(3),
+                List.of(BenchNode.SELF, SECOND, THIRD),
+                List.of(BenchNode.SELF, SECOND));
+        AppendEntriesRequest request = MODELS.createAppendEntriesRequestBuilder()
+                .setGroupId(MessageKind.GROUP)
+                .setSender(SECOND)
+                .setTerm(4)
+                .setCommitIndex(commit)
+                .setLogEntries(List.of(MODELS.createLogEntryBuilder()
+                        .setIndex(1)
+                        .setTerm(4)
+                        .setOperation(learner)
+                        .build()))
+                .build();
+        pair.tasks.withoutQueueing(() -> one.hear(request, message -> {
+            pair.node.handle(message);
+            one.limited(pair.lastSent(AppendEntriesSuccessResponse.class));
+        }));
+        assertEquals(1, pair.inner().lastIndex());
+        assertFalse(one.counts());
+    }
+
     private AppendEntriesSuccessResponse limitedResponse() {
         return (AppendEntriesSuccessResponse) emptyLog.limited(bench.lastSent(AppendEntriesSuccessResponse.class));
     }
@@ -165,8 +214,8 @@ class EmptyLogTest {
         bench.tasks.runAll();
     }
 
-    private static Storage.Recovered recovered(LogRecord.Vote vote) {
-        return new Storage.Recovered(vote, Optional.empty(), List.of(), 0, false);
+    private static Storage.Recovered recovered(LogRecord.Vote... votes) {
+        return new Storage.Recovered(List.of(votes), Optional.empty(), List.of(), 0, false);
     }
 
     private static RaftMessage preVote(RaftEndpoint candidate, int term, int lastTerm, long lastIndex) {

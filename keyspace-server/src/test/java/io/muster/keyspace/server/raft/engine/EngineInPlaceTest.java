@@ -110,27 +110,6 @@ class EngineInPlaceTest {
         }
     }
 
-    /// [LogSizeTrigger]: the log grows quickly, and it looks at its size all the time.
-    @Test
-    void snapshotsOfALogThatGrowsKeepTheirDistance() throws Exception {
-        int entries = 400;
-        long kept = entries / 10;
-        EngineSettings greedy = new EngineSettings(
-                Duration.ofMillis(1), Duration.ofMinutes(10), entries, new EngineSizes(1, 1 << 30, 1 << 20));
-        try (ScriptedMember member = ScriptedMember.start(root, greedy)) {
-            for (long index = 1; index <= 5 * kept; index++) {
-                member.receive(append(1, index - 1, index == 1 ? 0 : 1, List.of(batch(index)), index));
-                acknowledged(member, index);
-            }
-            TestCluster.eventually("snapshots", () -> snapshots(member).size() >= 2);
-            List<Long> taken = snapshots(member);
-            for (int i = 1; i < taken.size(); i++) {
-                assertTrue(taken.get(i) - taken.get(i - 1) >= kept, () -> "too close: " + taken);
-            }
-            assertEquals(List.of(), member.halts());
-        }
-    }
-
     /// [SnapshotSaver]: a disk on which no snapshot gets anywhere.
     @Test
     void aSnapshotThatTakesLongHoldsNobodyUp() throws Exception {
@@ -256,14 +235,6 @@ class EngineInPlaceTest {
         return LongStream.rangeClosed(first, last)
                 .mapToObj(index -> entry(index, term))
                 .toList();
-    }
-
-    private static LogEntry batch(long index) {
-        return MODELS.createLogEntryBuilder()
-                .setIndex(index)
-                .setTerm(1)
-                .setOperation(operation(index))
-                .build();
     }
 
     private static Operation.Batch operation(long number) {

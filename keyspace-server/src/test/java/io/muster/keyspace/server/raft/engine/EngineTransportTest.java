@@ -69,8 +69,8 @@ class EngineTransportTest {
             }
 
             @Override
-            public boolean isUnderstood(long by) {
-                return true;
+            public int versionOf(long member) {
+                return 2;
             }
         };
         GrantedVote vote = new GrantedVote(1, new EngineClock(Duration.ofHours(1), System::nanoTime), 0);
@@ -78,7 +78,7 @@ class EngineTransportTest {
                 outbox,
                 new AppendMeter(System::nanoTime),
                 vote,
-                new EngineWatchdog(),
+                (_, message) -> message,
                 () -> mayStand,
                 message -> message);
     }

@@ -5,26 +5,13 @@ import static io.muster.keyspace.server.raft.engine.BenchNode.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.FileDisk;
-import io.muster.keyspace.server.log.MemberIdentity;
-import io.muster.keyspace.server.log.Retention;
-import io.muster.keyspace.server.log.SegmentSizes;
-import io.muster.keyspace.server.log.Storage;
-import io.muster.keyspace.server.loop.Scheduler;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The state machine throws at an entry that is agreed on.
 class FailedApplyTest {
     private final IllegalStateException broken = new IllegalStateException("broken");
-
-    @TempDir
-    private Path root;
 
     /// Why nothing is thrown towards the engine. If this fails, the engine has learned it.
     @Test
@@ -48,15 +35,9 @@ class FailedApplyTest {
     @Test
     void aMemberHalts() {
         List<Throwable> halts = new ArrayList<>();
-        MemberInfo self = new MemberInfo(7, "m7", List.of(), List.of());
-        DataDir dataDir = DataDir.open(root, null, new MemberIdentity(0xC1, 7, List.of(self)));
-        try (Storage storage = Storage.open(dataDir, new FileDisk(), SegmentSizes.DEFAULT, Retention.DEFAULT);
-                SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halts::add)) {
-            EngineStateMachine machine = new EngineStateMachine(
-                    new BrokenReplica(broken), saver, new EngineWatchdog(), 1 << 20, halts::add, () -> {}, _ -> {});
-            Operation.Batch batch = Operation.Batch.of(7, 1, List.of());
-            assertThrows(IllegalStateException.class, () -> machine.runOperation(1, batch));
-            assertEquals(List.of(broken), halts);
-        }
+        EngineStateMachine machine = new EngineStateMachine(new BrokenReplica(broken), halts::add, () -> {}, _ -> {});
+        Operation.Batch batch = Operation.Batch.of(7, 1, List.of());
+        assertThrows(IllegalStateException.class, () -> machine.runOperation(1, batch));
+        assertEquals(List.of(broken), halts);
     }
 }

@@ -31,7 +31,6 @@ class FailedSnapshotTest {
     private static final int SNAPSHOT_ENTRIES = 10;
 
     private final IllegalStateException broken = new IllegalStateException("broken");
-    private final List<Throwable> halts = new ArrayList<>();
 
     @TempDir
     private Path root;
@@ -55,24 +54,22 @@ class FailedSnapshotTest {
 
     @Test
     void aMemberHaltsWhenItsStateCannotBeTaken() {
-        try (Storage storage = storage();
-                SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halts::add)) {
-            EngineStateMachine machine = new EngineStateMachine(
-                    new BrokenReplica(broken), saver, new EngineWatchdog(), 1 << 20, halts::add, () -> {}, _ -> {});
-            assertThrows(IllegalStateException.class, () -> machine.takeSnapshot(1, _ -> {}));
-            assertEquals(List.of(broken), halts);
-        }
+        List<Throwable> halts = new ArrayList<>();
+        Replica replica = new BrokenReplica(broken);
+        EngineStateMachine machine = new EngineStateMachine(replica, halts::add, () -> {}, replica::snapshot);
+        assertThrows(IllegalStateException.class, () -> machine.runOperation(1, Operation.NewTerm.INSTANCE));
+        assertEquals(List.of(broken), halts);
     }
 
     @Test
     void aMemberHaltsWhenItsStateCannotBeWritten() throws Exception {
         CompletableFuture<Throwable> halted = new CompletableFuture<>();
         try (Storage storage = storage();
-                SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halted::complete)) {
+                Worker worker = new Worker("saver", Scheduler.SYSTEM, Runnable::run, halted::complete)) {
             SnapshotMeta meta = new SnapshotMeta(1, 1, new SnapshotMeta.Group(0, List.of(7L), List.of(7L)));
-            saver.save(meta, SnapshotSource.of(_ -> {
+            new SnapshotSaver(storage, worker, () -> {}).save(meta, _ -> {
                 throw broken;
-            }));
+            });
             assertSame(broken, halted.get(10, TimeUnit.SECONDS));
         }
     }

@@ -14,6 +14,7 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
+import io.muster.keyspace.server.raft.FaultyDisk;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.raft.engine.ScriptedLeader.State;
 import java.io.IOException;
@@ -21,9 +22,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -38,23 +39,6 @@ class InstalledSnapshotTest {
 
     @TempDir
     private Path root;
-
-    /// Why parts from before are forgotten. If this fails, the engine has learned it.
-    @Test
-    void theEngineAloneMixesThePartsOfTwoLeaders() throws IOException {
-        List<Object> installed = new ArrayList<>();
-        BenchNode bench = BenchNode.founded(new BenchNode.Forgetful() {
-            @Override
-            public void installSnapshot(long index, List<Object> parts) {
-                installed.addAll(parts);
-            }
-        });
-        State first = State.of(INDEX, "first", 2);
-        State next = State.of(INDEX, "next", 3);
-        bench.receive(FIRST_LEADER.part(first, 0));
-        bench.receive(NEXT_LEADER.part(next, 1));
-        assertEquals(List.of(first.parts().get(0), next.parts().get(1)), installed);
-    }
 
     @Test
     void thePartsOfTwoLeadersAreNotMixed() throws Exception {
@@ -81,6 +65,7 @@ class InstalledSnapshotTest {
     private void goesOnWith(ScriptedLeader next, State state) throws Exception {
         try (ScriptedMember follower = ScriptedMember.start(root, INDEX)) {
             follower.receive(FIRST_LEADER.part(State.of(INDEX, "a former and longer value", 2), 0));
+            follower.awaitSent(InstallSnapshotResponse.class, _ -> true);
             next.install(state, follower);
             assertHas("present", follower);
         }
@@ -93,12 +78,13 @@ class InstalledSnapshotTest {
         State state = State.of(INDEX, "present", 2);
         try (ScriptedMember follower = ScriptedMember.start(root, INDEX)) {
             follower.receive(NEXT_LEADER.part(state, 0));
+            follower.awaitSent(InstallSnapshotResponse.class, _ -> true);
             follower.receive(FIRST_LEADER.part(former, 1));
             follower.receive(FIRST_LEADER.part(cutOtherwise, 1));
             // it has heard of the next term, and still answers what it was asked before
             follower.receive(new ScriptedLeader(SECOND, NEXT_LEADER.term()).part(former, 1, false));
             follower.receive(NEXT_LEADER.part(state, 1));
-            follower.awaitSent(AppendEntriesSuccessResponse.class, _ -> true);
+            follower.awaitSent(AppendEntriesSuccessResponse.class, sent -> sent.getLastLogIndex() == INDEX);
             assertHas("present", follower);
         }
     }
@@ -133,6 +119,26 @@ class InstalledSnapshotTest {
         }
     }
 
+    @Test
+    void whileASnapshotIsSavedTheEngineRespondsButTakesNoEntries() throws Exception {
+        FaultyDisk.Faults faults = new FaultyDisk.Faults();
+        faults.snapshotsHung = new CountDownLatch(1);
+        try (ScriptedMember follower = ScriptedMember.start(root, ScriptedMember.quiet(100), new FaultyDisk(faults))) {
+            try {
+                follower.receive(FIRST_LEADER.part(State.of(INDEX, "present", 1), 0));
+                follower.receive(NEXT_LEADER.append(0, 0, 1, entry(1, 1)));
+                AppendEntriesSuccessResponse response = follower.awaitSent(
+                        AppendEntriesSuccessResponse.class, sent -> sent.getTerm() == NEXT_LEADER.term());
+                assertEquals(0, response.getLastLogIndex());
+            } finally {
+                faults.snapshotsHung.countDown();
+            }
+            TestCluster.eventually(
+                    "the snapshot", () -> follower.engine().status().index() == INDEX);
+            assertHas("present", follower);
+        }
+    }
+
     private long files() {
         try (Stream<Path> files = Files.list(root.resolve("member/snap"))) {
             return files.count();
@@ -148,6 +154,7 @@ class InstalledSnapshotTest {
             CompletableFuture<Outcome> read = read(follower, Read.Consistency.LINEARIZABLE);
             follower.receive(FIRST_LEADER.part(state, 0));
             follower.awaitQuestion();
+            follower.awaitSent(InstallSnapshotResponse.class, _ -> true);
             assertFalse(read.isDone());
             follower.receive(FIRST_LEADER.part(state, 1));
             Event answer = assertInstanceOf(Event.class, read.get(10, TimeUnit.SECONDS));

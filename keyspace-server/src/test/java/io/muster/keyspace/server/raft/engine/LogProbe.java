@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft.engine;
 
+import io.muster.keyspace.server.log.LogRecord;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -17,6 +18,11 @@ public final class LogProbe {
 
     public boolean isLeader() {
         return node.isLeader();
+    }
+
+    /// The id of the leader; 0 when it knows none.
+    public long leader() {
+        return node.leader() instanceof MemberEndpoint endpoint ? endpoint.id() : 0;
     }
 
     /// The id of the member that this one voted for in its term; 0 when it has not voted.
@@ -53,6 +59,11 @@ public final class LogProbe {
 
     public long snapshotIndex() {
         return node.snapshotIndex();
+    }
+
+    /// An entry that the log holds.
+    public LogRecord.Entry entry(long index) {
+        return new LogRecord.Entry(index, termOf(index), node.operation(index).encoded());
     }
 
     /// The term of an entry; 0 when the log does not hold the entry.

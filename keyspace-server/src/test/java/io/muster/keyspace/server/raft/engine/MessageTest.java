@@ -16,13 +16,11 @@ import io.microraft.model.message.RaftMessage;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.fixture.Mutator;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MessageTest {
     @ParameterizedTest
     @MethodSource("messages")
-    void everyMessageArrivesAsItWasSent(RaftMessage message) throws IOException {
+    void everyMessageArrivesAsItWasSent(RaftMessage message) {
         ByteBuffer frame = frame(message);
         RaftMessage read =
                 MessageReader.decode(SECOND.getId() instanceof Long id ? id : 0, frame.slice(5, frame.limit() - 5));
@@ -42,7 +40,7 @@ class MessageTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void whatEndsEarlyIsNoMessage(RaftMessage message) throws IOException {
+    void whatEndsEarlyIsNoMessage(RaftMessage message) {
         ByteBuffer frame = frame(message);
         ByteBuffer cut = frame.slice(5, frame.limit() - 6);
         assertThrows(IllegalArgumentException.class, () -> MessageReader.decode(2, cut));
@@ -50,7 +48,7 @@ class MessageTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void spoiltBytesAreAMessageOrNone(RaftMessage message) throws IOException {
+    void spoiltBytesAreAMessageOrNone(RaftMessage message) {
         ByteBuffer frame = frame(message);
         byte[] sound = new byte[frame.limit() - 5];
         frame.get(5, sound);
@@ -68,7 +66,7 @@ class MessageTest {
     }
 
     @Test
-    void aRequestCarriesNoMoreThanFits() throws IOException {
+    void aRequestCarriesNoMoreThanFits() {
         List<LogEntry> entries = new ArrayList<>();
         for (int i = 1; i <= 10; i++) {
             entries.add(entry(i, 1 << 20));
@@ -133,7 +131,8 @@ class MessageTest {
                                 .setSnapshotChunkIndex(1)
                                 .setSnapshotChunkCount(2)
                                 .setGroupMembersView(group)
-                                .setOperation(SnapshotPart.received(1, 2, new byte[] {1, 2, 3}))
+                                .setOperation(
+                                        SnapshotPart.of(new byte[] {1, 2, 3}, new SnapshotPart.Manifest(8, 99, 5)))
                                 .build())
                         .setSnapshottedMembers(List.of())
                         .setGroupMembersView(group)
@@ -185,8 +184,8 @@ class MessageTest {
                         .build());
     }
 
-    private ByteBuffer frame(RaftMessage message) throws IOException {
-        return Objects.requireNonNull(MessageWriter.encode(message));
+    private ByteBuffer frame(RaftMessage message) {
+        return MessageWriter.encode(message);
     }
 
     private static RaftMessage append(List<LogEntry> entries) {

@@ -23,6 +23,7 @@ import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.Storage;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,7 +88,7 @@ class RestartedWithoutAllTest {
         }
         try (Storage storage = open()) {
             assertTrue(storage.recovered().lacking());
-            ForcedGroup.write(storage, Instant.EPOCH);
+            ForcedGroup.write(storage, Instant.EPOCH, List.of());
         }
         try (Storage storage = open()) {
             assertFalse(storage.recovered().lacking());

@@ -24,7 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The leader of one term, played by the test.
+/// The leader of one term, played by the test. It sends snapshots as a version 1 build does.
 record ScriptedLeader(RaftEndpoint endpoint, int term) {
     /// A snapshot that it has.
     ///
@@ -42,7 +42,7 @@ record ScriptedLeader(RaftEndpoint endpoint, int term) {
             for (int number = 0; number < count; number++) {
                 int from = bytes.length * number / count;
                 int to = bytes.length * (number + 1) / count;
-                parts.add(SnapshotPart.received(number, count, Arrays.copyOfRange(bytes, from, to)));
+                parts.add(SnapshotPart.of(Arrays.copyOfRange(bytes, from, to), null));
             }
             return new State(index, 1, parts);
         }
@@ -58,7 +58,8 @@ record ScriptedLeader(RaftEndpoint endpoint, int term) {
     }
 
     private static boolean isAboutSnapshots(RaftMessage answer) {
-        return answer instanceof InstallSnapshotResponse || answer instanceof AppendEntriesSuccessResponse;
+        return answer instanceof InstallSnapshotResponse
+                || (answer instanceof AppendEntriesSuccessResponse success && success.getLastLogIndex() > 0);
     }
 
     InstallSnapshotRequest part(State state, int number) {

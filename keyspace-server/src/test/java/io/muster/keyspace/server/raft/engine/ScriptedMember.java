@@ -58,7 +58,7 @@ final class ScriptedMember implements AutoCloseable {
                 keyspace.replica(),
                 Scheduler.SYSTEM,
                 halts::add);
-        keyspace.servedBy(engine, storage, halts::add);
+        keyspace.servedBy(engine, storage);
         engine.start().join();
     }
 
@@ -90,6 +90,13 @@ final class ScriptedMember implements AutoCloseable {
     static ScriptedMember start(Path root, long neededIndex) {
         vote(root, new FileDisk());
         return new ScriptedMember(root, new FileDisk(), QUIET, neededIndex, FOUNDERS);
+    }
+
+    /// What a stopped member would start from.
+    static Storage.Recovered recovered(Path root) {
+        try (Storage storage = open(root, identity(FOUNDERS), new FileDisk())) {
+            return storage.recovered();
+        }
     }
 
     /// Starts one without a log, or restarts it.
@@ -144,9 +151,6 @@ final class ScriptedMember implements AutoCloseable {
     /// Sends it a message, in the name of whom the message says.
     void receive(RaftMessage message) throws IOException {
         ByteBuffer frame = MessageWriter.encode(message);
-        if (frame == null) {
-            throw new IllegalArgumentException("the message carries a part that has no bytes");
-        }
         engine.receive(MemberEndpoint.idOf(message.getSender()), frame.position(5));
     }
 
@@ -202,8 +206,8 @@ final class ScriptedMember implements AutoCloseable {
         }
 
         @Override
-        public boolean isUnderstood(long by) {
-            return true;
+        public int versionOf(long member) {
+            return 2;
         }
     }
 }

@@ -16,7 +16,6 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.Storage;
-import io.muster.keyspace.server.loop.Scheduler;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,11 +47,10 @@ class StaleAcknowledgementTest {
         List<Throwable> halts = new ArrayList<>();
         MemberInfo self = new MemberInfo(1, "m1", List.of(), List.of());
         DataDir dataDir = DataDir.open(root, null, new MemberIdentity(0xC1, 1, List.of(self)));
-        try (Storage storage = Storage.open(dataDir, new FileDisk(), SegmentSizes.DEFAULT, Retention.DEFAULT);
-                SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halts::add)) {
+        try (Storage storage = Storage.open(dataDir, new FileDisk(), SegmentSizes.DEFAULT, Retention.DEFAULT)) {
             DiskWait wait = new DiskWait(
                     new EngineClock(Duration.ofHours(1), System::nanoTime), Duration.ofHours(1), System::nanoTime);
-            EngineStore store = new EngineStore(storage, saver, wait, halts::add, () -> 0);
+            EngineStore store = new EngineStore(storage, wait, halts::add, () -> 0);
             SnapshotBoundary boundary = new SnapshotBoundary(bench.inner(), (_, answer) -> bench.sent.add(answer));
             new MessageFilter(
                             bench.inner(),

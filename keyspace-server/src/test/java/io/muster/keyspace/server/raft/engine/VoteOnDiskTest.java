@@ -15,7 +15,6 @@ import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.SimulatedDisk;
 import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.Storage;
-import io.muster.keyspace.server.loop.Scheduler;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -100,8 +99,6 @@ class VoteOnDiskTest {
         };
         DiskWait wait = new DiskWait(
                 new EngineClock(Duration.ofHours(1), System::nanoTime), Duration.ofHours(1), System::nanoTime);
-        try (SnapshotSaver saver = new SnapshotSaver(storage, Scheduler.SYSTEM, halt)) {
-            return new EngineStore(storage, saver, wait, halt, () -> 0);
-        }
+        return new EngineStore(storage, wait, halt, () -> 0);
     }
 }

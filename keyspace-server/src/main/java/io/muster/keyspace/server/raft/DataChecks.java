@@ -1,0 +1,114 @@
+package io.muster.keyspace.server.raft;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
+import io.muster.keyspace.server.raft.engine.Outbox;
+import io.muster.keyspace.store.Store;
+import io.muster.keyspace.wire.StoreDigest;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A member's checks of its data, and their combined result.
+final class DataChecks implements MeterBinder, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DataChecks.class);
+
+    private final CheckSettings settings;
+    private final ReplicatedKeyspace keyspace;
+    private final MicroRaftEngine engine;
+    private final Supplier<Set<Long>> otherHistory;
+    private final Scheduler scheduler;
+    private final DivergenceCheck comparison;
+    private final MemoryScan scan;
+
+    /// @param otherHistory the members that were last seen with another history
+    DataChecks(
+            CheckSettings settings,
+            Store store,
+            ReplicatedKeyspace keyspace,
+            MicroRaftEngine engine,
+            Storage storage,
+            Outbox outbox,
+            Supplier<Set<Long>> otherHistory,
+            Scheduler scheduler) {
+        this.settings = settings;
+        this.keyspace = keyspace;
+        this.engine = engine;
+        this.otherHistory = otherHistory;
+        this.scheduler = scheduler;
+        this.comparison = new DivergenceCheck(
+                storage.identity().memberId(),
+                StoreDigest.FORMAT,
+                keyspace.digests(),
+                settings.comparePause(),
+                engine::group,
+                outbox,
+                scheduler::nanoTime,
+                reason -> engine.halt(storage.condemn(reason)));
+        this.scan = new MemoryScan(store::root, keyspace::isEmptied, settings.scanPause(), scheduler, engine::halt);
+    }
+
+    /// Starts the scans and, if the settings ask for it, waits for the first comparison. Call once ticks have begun.
+    ///
+    /// @param limit how long to wait for other members, which may all be down
+    void start(Duration limit) {
+        scan.start();
+        if (!settings.atStart() || engine.status().index() == 0 || scheduler.await(comparison.confirmed(), limit)) {
+            return;
+        }
+        // A member that was contradicted at the last moment must stop before it serves.
+        if (!comparison.isInDoubt()
+                || !scheduler.await(comparison.confirmed(), DivergenceCheck.STOP_DELAY.multipliedBy(2))) {
+            LOG.warn("no quorum has confirmed this member's data yet; the check continues in the background");
+        }
+    }
+
+    /// Call often, on the engine's thread.
+    void tick() {
+        keyspace.recordDigest(engine.status().index());
+        comparison.tick();
+    }
+
+    /// See [DivergenceCheck#received].
+    void received(long from, ByteBuffer frame) {
+        comparison.received(from, frame);
+    }
+
+    Divergence divergence() {
+        Set<Long> strangers = new HashSet<>(otherHistory.get());
+        strangers.retainAll(engine.group().members());
+        return new Divergence(comparison.differing(), strangers, comparison.isInDoubt());
+    }
+
+    @Override
+    public void bindTo(MeterRegistry meters) {
+        count("data", found -> found.otherData().size(), meters);
+        count("history", found -> found.otherHistory().size(), meters);
+        Gauge.builder("muster_data_confirmed_index", comparison, DivergenceCheck::confirmedIndex)
+                .description("The last Raft index at which a quorum had the same data as this member.")
+                .strongReference(true)
+                .register(meters);
+    }
+
+    @Override
+    public void close() {
+        scan.close();
+    }
+
+    private void count(String reason, ToIntFunction<Divergence> members, MeterRegistry meters) {
+        Gauge.builder("muster_diverged_members", () -> members.applyAsInt(divergence()))
+                .description("Members whose data or history differs from this member's.")
+                .tag("reason", reason)
+                .strongReference(true)
+                .register(meters);
+    }
+}

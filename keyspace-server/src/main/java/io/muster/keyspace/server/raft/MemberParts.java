@@ -1,0 +1,220 @@
+package io.muster.keyspace.server.raft;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.server.bootstrap.Membership;
+import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.peer.MemberFigures;
+import io.muster.keyspace.server.peer.PeerFigures;
+import io.muster.keyspace.server.peer.PeerSettings;
+import io.muster.keyspace.server.raft.engine.AppendMeter;
+import io.muster.keyspace.server.raft.engine.EngineSettings;
+import io.muster.keyspace.server.raft.engine.MemberRole;
+import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
+import io.muster.keyspace.store.Store;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The parts of a [Member]: this class connects, starts, ticks and stops them.
+final class MemberParts {
+    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    final Membership membership;
+    private final RaftSettings settings;
+    private final Storage storage;
+    final Store store;
+    final MemberLinks links;
+    private final Scheduler scheduler;
+    final AppendMeter appends;
+    final ReplicatedKeyspace keyspace;
+    final MicroRaftEngine engine;
+    private final DiskSpaceWatch space;
+    private final MemoryWatch memory;
+    final DataChecks checks;
+    private final MemberPublisher publisher;
+    private final ClockSetter clockSetter;
+    private final ExpiryTimer expiry;
+    final KnownMembers known;
+    private final Reconfiguration reconfiguration;
+    private final PendingRemovals removals;
+    final PeerFigures figures;
+    private final VersionRaiser versions;
+    private final VersionGuard versionGuard;
+    private final MemberTracker tracker;
+    final OwnHistory history;
+    private final HistoryWatch histories;
+
+    MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
+        this.scheduler = machine.scheduler();
+        this.appends = new AppendMeter(scheduler::nanoTime);
+        this.membership = settings.membership();
+        this.settings = settings.raft();
+        this.storage = storage;
+        this.store = new Store(this.settings.watchHistory());
+        this.links = new MemberLinks(this::clusterVersion);
+        long self = membership.self().id();
+        Duration election = this.settings.election();
+        // As in etcd: five seconds for the disk and the network, plus two election timeouts.
+        long patience = Duration.ofSeconds(5).plus(election).plus(election).toNanos();
+        LogClock clock = new LogClock(settings.clock(), scheduler::nanoTime);
+        this.keyspace = new ReplicatedKeyspace(self, store, clock, links, patience, election.toNanos(), scheduler);
+        EngineSettings engineSettings =
+                new EngineSettings(this.settings.heartbeat(), election, this.settings.snapshotCount(), machine.sizes());
+        this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, keyspace, scheduler, machine.halt());
+        this.space = new DiskSpaceWatch(
+                self,
+                storage,
+                settings.data().minFreeBytes(),
+                () -> engine.group().members(),
+                links,
+                scheduler,
+                this::afterLookAtSpace);
+        this.memory = new MemoryWatch(
+                self,
+                machine.heap(),
+                store::index,
+                () -> engine.group().members(),
+                links,
+                scheduler,
+                engine::relieveMemory);
+        keyspace.servedBy(engine, space, memory);
+        this.history = new OwnHistory(storage, store, engine);
+        this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
+        keyspace.belongsTo(history);
+        this.checks = new DataChecks(
+                this.settings.checks(), store, keyspace, engine, storage, links, histories::strangers, scheduler);
+        if (settings.written() != null) {
+            keyspace.knows(settings.written().takeFor(storage));
+        }
+        new RaftMeters(self, engine, keyspace).bindTo(meters);
+        new DiskMeters(this::disk).bindTo(meters);
+        memory.bindTo(meters);
+        checks.bindTo(meters);
+        this.publisher = new MemberPublisher(membership.clusterId(), membership.self(), store, keyspace, engine);
+        this.expiry = new ExpiryTimer(store, keyspace, clock, this::leads);
+        this.known = new KnownMembers(
+                storage.identity(),
+                this.settings.maxClusterVersion(),
+                store,
+                engine::group,
+                keyspace,
+                () -> engine.status().leaderId(),
+                this::change,
+                this::ownFigures);
+        this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
+        this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
+        versionGuard.bindTo(meters);
+        this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
+        this.tracker = new MemberTracker(store, engine, links, known, storage);
+        this.figures = new PeerFigures(settings.peerPort().calling());
+        this.removals = new PendingRemovals(engine::group, patience, scheduler);
+        this.reconfiguration = new Reconfiguration(
+                self, engine, store::members, known::members, links::isConnected, known::thisMemberIsGone);
+        links.open(
+                machine.network(),
+                new PeerSettings(membership.clusterId(), self, settings.peerPort(), known, election),
+                new HistoryGate(
+                        history,
+                        histories,
+                        engine,
+                        store,
+                        new MemberFrames(engine, keyspace, checks, space, memory)::receive),
+                meters);
+        CompletableFuture<Void> started = engine.start();
+        while (!scheduler.await(started, election)) {
+            LOG.info("applying the log, up to entry {} so far", engine.status().index());
+        }
+        started.join();
+        engine.repeat(this::tick, TICK);
+        space.start();
+        memory.start();
+        checks.start(election.multipliedBy(3));
+    }
+
+    /// See [MemberView#change(MemberChange)].
+    CompletableFuture<CommandOutcome> change(MemberChange change) {
+        CompletableFuture<CommandOutcome> decision =
+                keyspace.propose(new Command.ChangeMembers(change, known.born(), settings.strictReconfigCheck()));
+        if (change instanceof MemberChange.Remove remove
+                && remove.id() == membership.self().id()) {
+            return removals.ofSelf(decision, known.gone());
+        }
+        return decision.thenCompose(outcome -> change instanceof MemberChange.Remove remove
+                        && outcome instanceof MembershipOutcome decided
+                        && decided.verdict() == MemberVerdict.DONE
+                ? removals.await(remove.id(), outcome)
+                : CompletableFuture.completedFuture(outcome));
+    }
+
+    DiskReport disk() {
+        Failure refusal = space.refusal();
+        return new DiskReport(
+                engine.slowDisk(), storage.freeSpace().bytes(), refusal == null ? memory.refusal() : refusal);
+    }
+
+    /// See [Member#close].
+    void close() {
+        if (leads()) {
+            handOver();
+        }
+        space.close();
+        memory.close();
+        checks.close();
+        engine.close();
+        keyspace.close();
+        removals.close();
+        figures.close();
+        links.close();
+        storage.close();
+    }
+
+    MemberFigures ownFigures() {
+        return disk().figures(engine.status().index());
+    }
+
+    private int clusterVersion() {
+        return store.cluster().version();
+    }
+
+    private boolean leads() {
+        return engine.status().role() == MemberRole.LEADER;
+    }
+
+    private void handOver() {
+        Duration limit = settings.election().plus(settings.election());
+        if (!scheduler.await(engine.handOver(member -> !space.isShort(member)), limit)) {
+            LOG.info("leadership was not handed over in time");
+        }
+    }
+
+    // Members that are short of space report it at each look. Any other member may take the lead.
+    private void afterLookAtSpace() {
+        engine.retrySnapshot();
+        if (space.isShort() && leads()) {
+            var _ = engine.handOver(member -> !space.isShort(member));
+        }
+    }
+
+    private void tick() {
+        histories.tick();
+        keyspace.tick();
+        versionGuard.tick();
+        versions.tick();
+        publisher.tick();
+        clockSetter.tick();
+        expiry.tick();
+        reconfiguration.tick();
+        removals.tick();
+        tracker.tick();
+        checks.tick();
+    }
+}

@@ -1,0 +1,68 @@
+package io.muster.keyspace.server.raft;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.server.bootstrap.Membership;
+import io.muster.keyspace.server.log.Disk;
+import io.muster.keyspace.server.log.History;
+import io.muster.keyspace.server.log.MemberFiles;
+import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.MeteredDisk;
+import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
+import java.io.IOException;
+
+/// Opens the data directory of a starting member.
+final class MemberStorage {
+    private MemberStorage() {}
+
+    /// @throws UnusableDataDir when the member cannot start from the directory
+    static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
+        if (settings.forceNewCluster()) {
+            try (Storage storage = open(settings, machine, machine.disk())) {
+                // First, so that a crash cannot leave the forced log under the ID of the old history.
+                storage.saveHistory(
+                        History.assigned(History.unreserved(machine.scheduler().random())));
+                RestoredStart.force(storage, settings);
+            } catch (IOException e) {
+                throw new UnusableDataDir(
+                        "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);
+            }
+        }
+        Disk disk = new MeteredDisk(machine.disk(), meters);
+        Storage opened = open(settings, machine, disk);
+        if (!RestoredStart.isFirst(opened)) {
+            return opened;
+        }
+        try (opened) {
+            RestoredStart.raiseTerm(opened, settings.clock().instant());
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot write to " + settings.data().dataDir() + ": " + Reason.of(e), e);
+        }
+        return open(settings, machine, disk);
+    }
+
+    private static Storage open(MemberSettings settings, Machine machine, Disk disk) {
+        Membership membership = settings.membership();
+        MemberIdentity wanted = new MemberIdentity(
+                membership.clusterId(), membership.self().id(), membership.members(), membership.founders());
+        MemberFiles files =
+                machine.files().open(settings.data().dataDir(), settings.data().walDir(), wanted);
+        try {
+            VersionGuard.check(
+                    files.identity(), settings.raft(), settings.data().dataDir());
+            return Storage.open(files, disk, machine.segments(), settings.data().retention());
+        } catch (RuntimeException e) {
+            closeAfter(e, files);
+            throw e;
+        }
+    }
+
+    static void closeAfter(RuntimeException fault, AutoCloseable opened) {
+        try {
+            opened.close();
+        } catch (Exception e) {
+            fault.addSuppressed(e);
+        }
+    }
+}

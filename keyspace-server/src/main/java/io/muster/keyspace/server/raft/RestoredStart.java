@@ -1,0 +1,71 @@
+package io.muster.keyspace.server.raft;
+
+import io.muster.keyspace.Command;
+import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.log.LogRecord;
+import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.raft.engine.ForcedGroup;
+import io.muster.keyspace.store.RestoredIndex;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/// Keeps the Raft term and the index from decreasing when a member starts from restored data, or is forced to
+/// continue alone. Clients such as Patroni reject responses with a lower term than they have seen.
+///
+/// The term becomes the number of seconds since 2020, which grows faster than elections raise it. Members need not
+/// agree on it. For the index, see [RestoredIndex]. Open the storage again to read what was written.
+final class RestoredStart {
+    // The engine's terms have 32 bits, and a clock may be far ahead.
+    private static final long TERM_MAX = 2_000_000_000;
+
+    private RestoredStart() {}
+
+    /// Whether no member has run on this restored data.
+    static boolean isFirst(Storage storage) {
+        Storage.Recovered recovered = storage.recovered();
+        return recovered.vote().term() == StoredState.FIRST_TERM
+                && recovered.entries().isEmpty()
+                && recovered
+                        .snapshot()
+                        .filter(found -> StoredState.isUnused(found, recovered.entriesAfter()))
+                        .isPresent();
+    }
+
+    static void raiseTerm(Storage storage, Instant now) throws IOException {
+        long term = Math.min(RestoredIndex.seconds(now), TERM_MAX);
+        if (term > storage.recovered().vote().term()) {
+            storage.log().append(new LogRecord.Vote(term, 0));
+            storage.log().flush();
+        }
+    }
+
+    /// Makes the member continue alone.
+    static void force(Storage storage, MemberSettings settings) throws IOException {
+        if (storage.recovered().vote().term() == 0) {
+            return;
+        }
+        Instant now = settings.clock().instant();
+        List<Command> bump = List.of();
+        if (bumpsIndex(storage, settings)) {
+            // The member would raise the cluster version anyway, but only after its first writes.
+            int version = settings.raft().maxClusterVersion();
+            storage.requireVersion(version);
+            bump = List.of(
+                    new Command.SetVersions(Map.of(storage.identity().memberId(), version)), new Command.BumpIndex());
+        }
+        ForcedGroup.write(storage, now, bump);
+        raiseTerm(storage, now);
+    }
+
+    // A migration from etcd and a backup of an earlier release continue with their indexes. Both have version 1.
+    private static boolean bumpsIndex(Storage storage, MemberSettings settings) {
+        MemberIdentity identity = storage.identity();
+        boolean dropsMembers = identity.members().size() > 1 && settings.written() == null;
+        return settings.raft().maxClusterVersion() > ClusterRecord.FIRST_VERSION
+                && !isFirst(storage)
+                && (identity.clusterVersion() > ClusterRecord.FIRST_VERSION || dropsMembers);
+    }
+}

@@ -1,0 +1,33 @@
+package io.muster.keyspace.server.raft.engine;
+
+import io.muster.keyspace.server.log.Halt;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Halts the member with a message that names the first fault. May be called from any thread.
+final class EngineHalt {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineHalt.class);
+
+    private final Halt halt;
+    private final AtomicBoolean halted = new AtomicBoolean();
+
+    EngineHalt(Halt halt) {
+        this.halt = halt;
+    }
+
+    void once(Throwable fault) {
+        if (!halted.getAndSet(true)) {
+            LOG.error("the member cannot go on", fault);
+            halt.halt("member halted, so that it acknowledges nothing it could lose: " + describe(fault));
+        }
+    }
+
+    private static String describe(Throwable fault) {
+        String message = fault.getMessage();
+        boolean forOperators = fault instanceof IOException || fault instanceof UnusableDataDir;
+        return message == null || !forOperators ? fault.toString() : message;
+    }
+}

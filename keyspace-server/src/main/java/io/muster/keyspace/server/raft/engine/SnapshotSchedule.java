@@ -1,0 +1,137 @@
+package io.muster.keyspace.server.raft.engine;
+
+import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.log.DamagedSnapshot;
+import io.muster.keyspace.server.log.SnapshotContent;
+import io.muster.keyspace.server.log.SnapshotMeta;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Decides when the state is saved as a snapshot, which lets the log on disk be truncated. For the engine's thread.
+///
+/// A snapshot is due when the log has grown by the size of the state, so saving snapshots costs about as much as
+/// writing the log. A small state is also saved at every multiple of the snapshot count.
+///
+/// A replica with a [durable index][Replica#durableIndex] is copied only for a member that needs its state.
+/// Otherwise its snapshots are empty: they record an index, a term and a group, once the replica has flushed that
+/// index.
+final class SnapshotSchedule {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
+
+    // The share of the usual bytes between snapshots up to which a state counts as small.
+    private static final int SMALL_SHARE = 32;
+
+    private final EngineNode node;
+    private final EngineStateMachine machine;
+    private final EngineStore store;
+    private final Replica replica;
+    private final SnapshotSaver saver;
+    private final EngineSettings settings;
+    private long stateBytes;
+    private long bytesAtSnapshot;
+    private @Nullable SnapshotMeta unflushed;
+    private int damagedInARow;
+
+    SnapshotSchedule(
+            EngineNode node,
+            EngineStateMachine machine,
+            EngineStore store,
+            Replica replica,
+            SnapshotSaver saver,
+            EngineSettings settings) {
+        this.node = node;
+        this.machine = machine;
+        this.store = store;
+        this.replica = replica;
+        this.saver = saver;
+        this.settings = settings;
+    }
+
+    /// Call for each applied entry.
+    void applied(long index) {
+        SnapshotMeta meta = unflushed;
+        if (meta != null) {
+            // This is a later entry, so a full snapshot never needs the index of the empty one.
+            if (!saver.isSaving() && replica.durableIndex().orElseThrow() >= meta.index()) {
+                unflushed = null;
+                save(meta, _ -> {});
+            }
+        } else if (isDue(index)) {
+            damagedInARow = 0;
+            bytesAtSnapshot = machine.appliedBytes();
+            if (replica.durableIndex().isPresent()) {
+                unflushed = node.metaAt(index);
+            } else {
+                save(node.metaAt(index), replica.snapshot(index));
+            }
+        }
+    }
+
+    /// Call with the size of the newest snapshot whenever it changes.
+    void stateHas(long bytes) {
+        stateBytes = bytes;
+    }
+
+    /// Call when another member's snapshot has replaced the state.
+    void installed() {
+        bytesAtSnapshot = machine.appliedBytes();
+        unflushed = null;
+    }
+
+    /// Whether [#renew] can be expected to produce a snapshot.
+    boolean canRenew() {
+        return !saver.lacksSpace() && damagedInARow < 2;
+    }
+
+    /// Saves the whole state before a snapshot is due, unless one is being saved.
+    void renew() {
+        if (canRenew() && !saver.isSaving()) {
+            long index = node.lastApplied();
+            bytesAtSnapshot = machine.appliedBytes();
+            save(node.metaAt(index), replica.snapshot(index));
+        }
+    }
+
+    /// Replaces the newest snapshot, whose file is damaged; the state in memory is sound. A disk that damages
+    /// every snapshot gets no more of them than usual.
+    void replace(DamagedSnapshot damage) {
+        damagedInARow++;
+        if (damagedInARow == 1) {
+            LOG.error("{}; taking another snapshot for the members that lag behind", damage.getMessage());
+        } else {
+            LOG.error(
+                    "{}, like the previous one: replace the disk; members that lag behind may have to wait for the"
+                            + " next snapshot",
+                    damage.getMessage());
+        }
+        renew();
+    }
+
+    /// The bytes of entries after which a snapshot is due.
+    ///
+    /// @param most the most for a state that is not larger
+    /// @param state the size of the last snapshot
+    static long bytesUntilDue(long most, long state) {
+        return Math.max(state, Math.min(most, most / SMALL_SHARE + 2 * state));
+    }
+
+    private boolean isDue(long index) {
+        EngineSizes sizes = settings.sizes();
+        long bytes = machine.appliedBytes() - bytesAtSnapshot;
+        // A version 1 build may still open this directory, and it loads the log after the snapshot onto the heap.
+        boolean paced = replica.clusterVersion() > ClusterRecord.FIRST_VERSION;
+        if (index % settings.snapshotEntries() == 0
+                && (!paced || bytes >= stateBytes || stateBytes <= sizes.snapshotBytes() / SMALL_SHARE)) {
+            return true;
+        }
+        return (!paced && bytes > sizes.logBytes() / 2)
+                || (bytes >= bytesUntilDue(sizes.snapshotBytes(), stateBytes) && !saver.isSaving());
+    }
+
+    private void save(SnapshotMeta meta, SnapshotContent content) {
+        // A leader may apply an entry before its own log has it on disk.
+        store.flush();
+        saver.save(meta, content);
+    }
+}

@@ -1,0 +1,39 @@
+package io.muster.keyspace.server.bootstrap;
+
+import com.sun.net.httpserver.HttpServer;
+import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.testing.Eventually;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class RunningClusterTest {
+    @Test
+    void aMemberThatMissesOneRequestIsFound() throws IOException {
+        AtomicInteger requests = new AtomicInteger();
+        HttpServer member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        member.createContext("/members", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("X-Etcd-Cluster-ID", "7");
+                exchange.sendResponseHeaders(requests.incrementAndGet() == 2 ? 200 : 503, 2);
+                exchange.getResponseBody().write("[]".getBytes(StandardCharsets.UTF_8));
+            }
+        });
+        member.start();
+        List<String> urls = List.of("http://127.0.0.1:" + member.getAddress().getPort());
+        try (WebClient http = BootstrapHttp.open(Optional.empty())) {
+            // Repeated, because a busy machine may let the second request time out, too.
+            Eventually.await("a response to the second request", () -> {
+                requests.set(0);
+                return RunningCluster.askTwice(http, urls, _ -> {}).isPresent();
+            });
+        } finally {
+            member.stop(0);
+        }
+    }
+}

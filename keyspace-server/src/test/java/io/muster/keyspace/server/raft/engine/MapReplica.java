@@ -1,0 +1,106 @@
+package io.muster.keyspace.server.raft.engine;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.Command;
+import io.muster.keyspace.server.log.SnapshotContent;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/// A replica of keys and values that counts what the engine asks of it. A durable one keeps what was flushed over
+/// restarts.
+final class MapReplica implements Replica {
+    private final int clusterVersion;
+    private final boolean durable;
+    private Map<String, String> values = new TreeMap<>();
+    private long index;
+    private Map<String, String> flushed = Map.of();
+    private long flushedIndex;
+
+    int snapshots;
+    int loads;
+    int applied;
+
+    MapReplica(int clusterVersion, boolean durable) {
+        this.clusterVersion = clusterVersion;
+        this.durable = durable;
+    }
+
+    Map<String, String> values() {
+        return values;
+    }
+
+    void flush() {
+        flushed = Map.copyOf(values);
+        flushedIndex = index;
+    }
+
+    /// Loses what was not flushed.
+    void restart() {
+        values = new TreeMap<>(flushed);
+        index = flushedIndex;
+        applied = 0;
+    }
+
+    @Override
+    public Instant stamp(BooleanSupplier clockBeingSet) {
+        return Instant.EPOCH;
+    }
+
+    @Override
+    public void apply(Operation.Batch batch, long raftIndex) {
+        assertTrue(raftIndex > index, "applied twice");
+        Command.Set set = (Command.Set) batch.takeCommands().getFirst();
+        values.put(set.key().path(), set.value());
+        index = raftIndex;
+        applied++;
+    }
+
+    @Override
+    public void groupChanged() {}
+
+    @Override
+    public SnapshotContent snapshot(long raftIndex) {
+        snapshots++;
+        Map<String, String> image = new TreeMap<>(values);
+        return out -> {
+            DataOutputStream data = new DataOutputStream(out);
+            data.writeInt(image.size());
+            for (Map.Entry<String, String> entry : image.entrySet()) {
+                data.writeUTF(entry.getKey());
+                data.writeUTF(entry.getValue());
+            }
+        };
+    }
+
+    @Override
+    public int clusterVersion() {
+        return clusterVersion;
+    }
+
+    @Override
+    public OptionalLong durableIndex() {
+        return durable ? OptionalLong.of(flushedIndex) : OptionalLong.empty();
+    }
+
+    @Override
+    public Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException {
+        loads++;
+        DataInputStream data = new DataInputStream(snapshot);
+        Map<String, String> image = new TreeMap<>();
+        for (int left = data.readInt(); left > 0; left--) {
+            image.put(data.readUTF(), data.readUTF());
+        }
+        return () -> {
+            values = image;
+            index = raftIndex;
+        };
+    }
+}

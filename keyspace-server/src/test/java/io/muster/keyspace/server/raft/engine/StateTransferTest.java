@@ -1,0 +1,273 @@
+package io.muster.keyspace.server.raft.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.microraft.model.message.AppendEntriesRequest;
+import io.microraft.model.message.InstallSnapshotRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Member 3 catches up with a state of about a hundred parts.
+class StateTransferTest {
+    private static final int KEYS = 100;
+    private static final int VALUE_BYTES = 4000;
+    private static final long STATE_BYTES = (long) KEYS * VALUE_BYTES;
+    private static final int TRAILER_BYTES = 20;
+
+    /// Under version 1, the leader saves many snapshots during the transfer. At 12 kB/s, one part takes longer than
+    /// the engine waits before it repeats a request.
+    @ParameterizedTest
+    @CsvSource({"1, 100000", "2, 100000", "2, 12000"})
+    void anEmptyMemberCatchesUpUnderWritesAndReceivesNothingTwice(int version, long bytesPerSecond) {
+        EngineCluster cluster = filled(version);
+        // The log after the last snapshot must not be sent on top of it.
+        fill(cluster, KEYS * 9 / 10);
+        EngineCluster.Node third = cluster.third();
+        long term = cluster.leader().engine().status().term();
+        long logBefore = cluster.follower().bytesReceived;
+        third.bytesPerSecond = bytesPerSecond;
+        third.start();
+        int writes = 0;
+        for (; !third.hasAll(); writes++) {
+            assertTrue(writes < 2000, "it does not catch up");
+            cluster.write("/clock", 10);
+            cluster.run(Duration.ofMillis(4_000_000 / bytesPerSecond));
+        }
+        assertTrue(writes > 3 * EngineCluster.SNAPSHOT_ENTRIES, "the transfer was too quick for this test");
+        long newLog = cluster.follower().bytesReceived - logBefore;
+        assertTrue(third.bytesReceived <= 1.3 * STATE_BYTES + newLog, third.bytesReceived + " bytes");
+        assertEquals(1, third.replica.loads);
+        assertEquals(term, third.engine().status().term());
+        assertCatchesUp(cluster);
+    }
+
+    @Test
+    void aMemberThatWasAwayGetsTheLogFromDiskEvenFromALeaderThatNeverHeardFromIt() {
+        EngineCluster cluster = filled(2);
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        cluster.third().stop();
+        for (int i = 0; i < 5 * EngineCluster.SNAPSHOT_ENTRIES; i++) {
+            cluster.write("/clock", 100);
+        }
+        EngineCluster.Node next = cluster.follower();
+        CompletableFuture<Boolean> handedOver = cluster.leader().engine().handOver(_ -> true);
+        cluster.runUntil(
+                "the next leader",
+                () -> handedOver.isDone() && next.engine().status().role() == MemberRole.LEADER);
+        cluster.third().bytesReceived = 0;
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        assertTrue(cluster.third().bytesReceived < STATE_BYTES / 10, cluster.third().bytesReceived + " bytes");
+    }
+
+    @Test
+    void aRestartedMemberResumesTheTransfer() {
+        EngineCluster cluster = filled(2);
+        EngineCluster.Node third = cluster.third();
+        third.start();
+        cluster.runUntil("most parts", () -> third.bytesReceived > STATE_BYTES * 3 / 4);
+        third.stop();
+        assertEquals(0, third.replica.loads);
+        third.start();
+        assertCatchesUp(cluster);
+        assertTrue(third.bytesReceived < 1.3 * STATE_BYTES, third.bytesReceived + " bytes");
+    }
+
+    /// The log of a restarted leader begins after its snapshot, so it cannot tell the term of the snapshot's entry.
+    @Test
+    void aLostRequestAfterTheSnapshotDoesNotCauseAnotherSnapshot() {
+        EngineCluster cluster = filled(2);
+        int saved = cluster.leader().replica.snapshots;
+        for (int key = 0; cluster.leader().replica.snapshots == saved; key++) {
+            cluster.write("/" + key % KEYS, VALUE_BYTES);
+        }
+        fill(cluster, KEYS / 10);
+        List<EngineCluster.Node> both = List.of(cluster.leader(), cluster.follower());
+        both.forEach(EngineCluster.Node::stop);
+        both.forEach(EngineCluster.Node::start);
+        cluster.run(Duration.ofSeconds(10));
+        AtomicInteger requests = new AtomicInteger();
+        cluster.onTheWay = message -> cluster.third().replica.loads == 1
+                        && MessageReader.decode(1, message.duplicate()) instanceof AppendEntriesRequest request
+                        && !request.getLogEntries().isEmpty()
+                        && requests.incrementAndGet() == 1
+                ? MessageWriter.encode(TransferMessages.probe(request.getSender(), request.getTerm(), 0, 0)
+                                .build())
+                        .position(5)
+                : message;
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        assertTrue(requests.get() > 0);
+        assertEquals(1, cluster.third().replica.loads);
+    }
+
+    @Test
+    void onlyThePartThatWasDamagedInTransitIsSentAgain() {
+        EngineCluster cluster = filled(2);
+        AtomicInteger parts = new AtomicInteger();
+        cluster.onTheWay = message -> isPart(message) && parts.incrementAndGet() == 50 ? damaged(message) : message;
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        assertTrue(parts.get() > 50 && cluster.third().bytesReceived < 1.3 * STATE_BYTES);
+    }
+
+    @Test
+    void aSnapshotThatDoesNotMatchItsChecksumIsNotInstalled() {
+        EngineCluster cluster = filled(2);
+        AtomicInteger parts = new AtomicInteger();
+        cluster.onTheWay = message -> {
+            if (isPart(message) && parts.incrementAndGet() == 50) {
+                byte[] content = new byte[EngineCluster.PART_BYTES];
+                damaged(message).get(message.limit() - TRAILER_BYTES - content.length, content);
+                message.putInt(
+                        message.limit() - 4, SnapshotPart.of(content, null).checksum());
+            }
+            return message;
+        };
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        assertEquals(1, cluster.third().replica.loads);
+        assertTrue(cluster.third().bytesReceived > 1.5 * STATE_BYTES);
+    }
+
+    @Test
+    void theTransferWorksWithoutTheFieldsThatVersion1Lacks() {
+        EngineCluster cluster = filled(1);
+        cluster.onTheWay = message -> message.limit(message.limit()
+                - (isPart(message) ? TRAILER_BYTES : message.get(0) == MessageKind.NOT_APPENDED ? 8 : 0));
+        cluster.third().start();
+        assertCatchesUp(cluster);
+    }
+
+    @Test
+    void thePinOfADeadMemberExpires() {
+        EngineCluster cluster = filled(1);
+        cluster.third().start();
+        cluster.runUntil("some parts", () -> cluster.third().bytesReceived > STATE_BYTES / 10);
+        cluster.third().stop();
+        Path pinned = cluster.leader().snapshots().getLast();
+        fill(cluster, 3 * EngineCluster.SNAPSHOT_ENTRIES);
+        assertTrue(cluster.leader().snapshots().contains(pinned));
+        cluster.run(Duration.ofSeconds(61));
+        fill(cluster, 2 * EngineCluster.SNAPSHOT_ENTRIES);
+        assertFalse(cluster.leader().snapshots().contains(pinned));
+    }
+
+    @Test
+    void aDiskThatLosesEverySnapshotGetsOnlyOneMoreUntilTheNextIsDue() throws IOException {
+        EngineCluster cluster = filled(1);
+        EngineCluster.Node leader = cluster.leader();
+        int before = leader.replica.snapshots;
+        cluster.third().bytesPerSecond = 100_000;
+        cluster.third().start();
+        for (int round = 0; round < 100; round++) {
+            for (Path snapshot : leader.snapshots()) {
+                leader.disk.delete(snapshot);
+            }
+            cluster.run(Duration.ofMillis(100));
+        }
+        assertTrue(leader.replica.snapshots - before <= 2, leader.replica.snapshots - before + " snapshots");
+        assertFalse(cluster.third().hasAll());
+        fill(cluster, EngineCluster.SNAPSHOT_ENTRIES);
+        assertCatchesUp(cluster);
+    }
+
+    @Test
+    void aLargeStateIsSavedWhenTheLogHasGrownByItsSizeAndSurvivesARestartBeforeThat() {
+        EngineCluster cluster = filled(2);
+        EngineCluster.Node follower = cluster.follower();
+        // Start at a snapshot of the whole state.
+        int saved = follower.replica.snapshots + 1;
+        for (int key = 0; follower.replica.snapshots < saved; key++) {
+            cluster.write("/" + key % KEYS, VALUE_BYTES);
+        }
+        fill(cluster, KEYS * 9 / 10);
+        assertEquals(saved, follower.replica.snapshots);
+        follower.stop();
+        follower.start();
+        assertTrue(follower.replica.applied > KEYS / 2);
+        cluster.runUntil("the follower", follower::hasAll);
+        assertEquals(cluster.leader().replica.values(), follower.replica.values());
+        fill(cluster, KEYS / 5);
+        assertEquals(saved + 1, follower.replica.snapshots);
+    }
+
+    @Test
+    void theLogOfADurableReplicaIsTruncatedUpToWhatItHasFlushedWithoutACopy() {
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2, true));
+        EngineCluster.Node follower = cluster.follower();
+        Path firstSegment = follower.files
+                .wal()
+                .resolve(follower.disk.list(follower.files.wal()).getFirst());
+        fill(cluster, KEYS);
+        assertEquals(List.of(), follower.snapshots());
+        fillAndFlush(cluster);
+        assertFalse(follower.disk.list(follower.files.wal()).contains(String.valueOf(firstSegment.getFileName())));
+        fill(cluster, 7);
+        cluster.runUntil("the follower", follower::hasAll);
+        follower.stop();
+        follower.start();
+        cluster.runUntil("the follower", follower::hasAll);
+        assertEquals(7, follower.replica.applied);
+        assertEquals(cluster.leader().replica.values(), follower.replica.values());
+        assertEquals(0, follower.replica.snapshots + follower.replica.loads);
+    }
+
+    @Test
+    void aDurableReplicaIsCopiedForAnEmptyMember() {
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2, true));
+        fillAndFlush(cluster);
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        assertEquals(1, cluster.leader().replica.snapshots);
+    }
+
+    private static EngineCluster filled(int version) {
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(version, false));
+        fill(cluster, KEYS);
+        fill(cluster, KEYS);
+        return cluster;
+    }
+
+    private static void fill(EngineCluster cluster, int keys) {
+        for (int key = 0; key < keys; key++) {
+            cluster.write("/" + key, VALUE_BYTES);
+        }
+    }
+
+    private static void fillAndFlush(EngineCluster cluster) {
+        for (int round = 0; round < 5; round++) {
+            fill(cluster, EngineCluster.SNAPSHOT_ENTRIES);
+            cluster.runUntil("the follower", cluster.follower()::hasAll);
+            cluster.leader().replica.flush();
+            cluster.follower().replica.flush();
+        }
+    }
+
+    private static void assertCatchesUp(EngineCluster cluster) {
+        cluster.runUntil("member 3", cluster.third()::hasAll);
+        assertTrue(
+                cluster.leader().replica.values().equals(cluster.third().replica.values()), "the states differ");
+    }
+
+    private static boolean isPart(ByteBuffer message) {
+        return MessageReader.decode(1, message.duplicate()) instanceof InstallSnapshotRequest request
+                && request.getSnapshotChunk() != null;
+    }
+
+    private static ByteBuffer damaged(ByteBuffer part) {
+        int at = part.limit() - TRAILER_BYTES - 100;
+        return part.put(at, (byte) (part.get(at) ^ 1));
+    }
+}

@@ -1,0 +1,61 @@
+package io.muster.keyspace.server.simulation;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/// The histories of a world. A new one begins only where the operator has made that unavoidable.
+final class Histories {
+    private final World world;
+    private final List<SimulatedHistory> all = new CopyOnWriteArrayList<>();
+    private final Map<Origin, SimulatedHistory> open = new HashMap<>();
+
+    Histories(World world) {
+        this.world = world;
+    }
+
+    /// Oldest first.
+    List<SimulatedHistory> all() {
+        return all;
+    }
+
+    /// The history that a member continues if it is elected with nothing but this origin.
+    SimulatedHistory of(Origin origin) {
+        return open.computeIfAbsent(origin, _ -> add(origin, new CommittedLog(origin, world::found)));
+    }
+
+    /// The history of a forced start.
+    ///
+    /// @param committed the last entry that the member has and that was committed in `parent`
+    SimulatedHistory fork(SimulatedHistory parent, long committed) {
+        return add(parent.origin(), parent.log().copyThrough(committed));
+    }
+
+    /// Whether no earlier history has the same origin.
+    boolean isFirstOfItsOrigin(SimulatedHistory history) {
+        return all.subList(0, all.indexOf(history)).stream()
+                .noneMatch(other -> other.origin().equals(history.origin()));
+    }
+
+    /// Call when a member has lost its disk. A majority of initial members that know nothing of a history can
+    /// begin another one.
+    void diskLost(long member) {
+        all.forEach(history -> history.losesDiskOf(member));
+        open.values().removeIf(history -> history.log().hasEntries() && isUnknownToAMajority(history));
+    }
+
+    private boolean isUnknownToAMajority(SimulatedHistory history) {
+        long without = world.members().stream()
+                .filter(member ->
+                        world.founders().contains(member.id()) && !member.data().holds(history))
+                .count();
+        return without > world.founders().size() / 2;
+    }
+
+    private SimulatedHistory add(Origin origin, CommittedLog log) {
+        SimulatedHistory history = new SimulatedHistory(world, all.size() + 1, origin, log);
+        all.add(history);
+        return history;
+    }
+}

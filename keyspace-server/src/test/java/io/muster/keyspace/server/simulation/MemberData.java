@@ -1,0 +1,105 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.server.log.LogRecord;
+import io.muster.keyspace.server.log.MemberFiles;
+import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.Retention;
+import io.muster.keyspace.server.log.SegmentSizes;
+import io.muster.keyspace.server.log.SimulatedDisk;
+import io.muster.keyspace.server.log.SimulatedFiles;
+import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.raft.StoredState;
+import io.muster.keyspace.server.raft.engine.LogProbe;
+import io.muster.keyspace.store.RestoredIndex;
+import io.muster.keyspace.store.StoreImage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/// One disk of a member, with the record of what is on it.
+final class MemberData {
+    static final SegmentSizes SEGMENTS = new SegmentSizes(4096, 1 << 14);
+
+    private final World world;
+    private final long id;
+    private final SimulatedDisk disk;
+    private final SimulatedFiles files;
+    private MemberRecord record;
+    private boolean restoring;
+    private boolean spoiled;
+
+    /// @param log that of the running process; null when there is none
+    /// @param forcing called before each force
+    MemberData(World world, long id, Supplier<@Nullable LogProbe> log, Runnable forcing) {
+        this.world = world;
+        this.id = id;
+        this.record = new MemberRecord(world, id, Origin.EMPTY);
+        this.files = new SimulatedFiles(directory());
+        this.disk = new SimulatedDisk(new SimulatedDisk.Observer() {
+            @Override
+            public void written(LogRecord written) {
+                if (!restoring) {
+                    record.writes(written, log.get());
+                }
+            }
+
+            @Override
+            public void forcing() {
+                forcing.run();
+            }
+        });
+    }
+
+    Path directory() {
+        return Path.of("/m" + id);
+    }
+
+    SimulatedDisk disk() {
+        return disk;
+    }
+
+    SimulatedFiles files() {
+        return files;
+    }
+
+    MemberRecord record() {
+        return record;
+    }
+
+    /// Does what `etcdctl snapshot restore` does to an empty data directory.
+    void restore(MemberIdentity identity, StoreImage file) {
+        restoring = true;
+        MemberFiles opened = files.open(identity.raisedTo(file.cluster().version()));
+        try (Storage storage = Storage.open(opened, disk, SEGMENTS, Retention.DEFAULT)) {
+            StoredState.found(storage, RestoredIndex.bump(file));
+            record = new MemberRecord(
+                    world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        restoring = false;
+    }
+
+    /// Spoils a byte of what is on the disk.
+    void spoil(RandomGenerator random) {
+        spoiled = true;
+        disk.rot(random);
+    }
+
+    boolean isSpoiled() {
+        return spoiled;
+    }
+
+    /// Whether it has a log of that history, and counts for majorities.
+    boolean holds(SimulatedHistory history) {
+        return record.hasLog() && !files.isLacking() && record.history() == history;
+    }
+
+    /// Whether it has everything again that was committed when the member lost its last disk.
+    boolean hasCaughtUp(SimulatedHistory history) {
+        return holds(history) && record.committed() >= history.missing(id) && !spoiled;
+    }
+}

@@ -1,0 +1,138 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.store.StoreImage;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/// The moves that change the members of a cluster or take their data.
+final class Operator {
+    private static final int MEMBERS_MAX = 7;
+
+    private final World world;
+    private final Map<Integer, StoreImage> files = new HashMap<>();
+
+    // Members that somebody wanted to remove. Whether they are, the keyspace says.
+    private final Set<Long> unwanted = new HashSet<>();
+    private long nextMember;
+
+    Operator(World world) {
+        this.world = world;
+        this.nextMember = world.founders().size() + 1L;
+    }
+
+    /// Performs a move whose first number is this member, if that is possible now.
+    void perform(Move move, SimulatedMember member) {
+        boolean possible =
+                switch (move.kind()) {
+                    case ADD -> member.isRunning() && nextMember <= MEMBERS_MAX;
+                    case REMOVE -> member.isRunning() && mayRemove(member, move.number(1));
+                    case SAVE -> member.isRunning() && !files.containsKey(move.number(1));
+                    case EMPTY -> !member.isUp() && !member.hasLeft() && keepsQuorumWithout(member);
+                    case ROT -> keepsQuorumWithout(member);
+                    case WIPE -> !member.isUp();
+                    case RESTORE ->
+                        !member.isUp() && world.founders().contains(member.id()) && files.containsKey(move.number(1));
+                    default ->
+                        !member.isUp()
+                                && !member.hasLeft()
+                                && member.hasLog()
+                                && !member.data().isSpoiled();
+                };
+        if (!possible) {
+            return;
+        }
+        world.tell(move.text());
+        switch (move.kind()) {
+            case ADD -> add(member);
+            case REMOVE -> remove(member, move.number(1));
+            case SAVE -> world.clients().backUp(member, image -> files.putIfAbsent(move.number(1), image));
+            case EMPTY -> member.loseDisk();
+            case ROT -> member.spoilDisk();
+            case WIPE -> wipe(member);
+            case RESTORE -> restore(member, Objects.requireNonNull(files.get(move.number(1))));
+            default -> startAlone(member);
+        }
+    }
+
+    void wipe(SimulatedMember member) {
+        take(member);
+        member.loseDisk();
+    }
+
+    void restore(SimulatedMember member, StoreImage file) {
+        take(member);
+        member.restore(file);
+    }
+
+    // The others are told that they were removed when they connect to it.
+    private void startAlone(SimulatedMember member) {
+        world.histories().all().forEach(SimulatedHistory::mayLoseQuorum);
+        member.startAlone();
+    }
+
+    private void take(SimulatedMember member) {
+        SimulatedHistory own = member.history();
+        // A member without a log may be about to join any history.
+        for (SimulatedHistory history : world.histories().all()) {
+            if ((history == own || !member.hasLog()) && !keepsQuorum(history, member)) {
+                history.mayLoseQuorum();
+            }
+        }
+    }
+
+    private boolean keepsQuorumWithout(SimulatedMember member) {
+        return keepsQuorum(member.history(), member);
+    }
+
+    /// Whether a history that loses this member's disk still has a quorum with all that was acknowledged.
+    private boolean keepsQuorum(SimulatedHistory history, SimulatedMember member) {
+        Set<Long> lost = new HashSet<>(Set.of(member.id()));
+        Set<Set<Long>> groups = new HashSet<>(Set.of(history.voters()));
+        for (SimulatedMember other : world.members()) {
+            if (!other.data().hasCaughtUp(history) || unwanted.contains(other.id())) {
+                lost.add(other.id());
+            }
+            if (other.isRunning() && other.history() == history) {
+                groups.add(other.member().voters());
+            }
+        }
+        // Most initial members without a log would bootstrap the cluster again.
+        return groups.stream().allMatch(voters -> isMinority(lost, voters))
+                && isMinority(lost, Set.copyOf(world.founders()));
+    }
+
+    private static boolean isMinority(Set<Long> some, Set<Long> all) {
+        return all.stream().filter(some::contains).count() <= (all.size() - 1) / 2;
+    }
+
+    private boolean mayRemove(SimulatedMember via, long id) {
+        SimulatedMember leaving = world.member(id);
+        return leaving != null && !unwanted.contains(id) && via.hasLog() && keepsQuorum(via.history(), leaving);
+    }
+
+    private void remove(SimulatedMember via, long id) {
+        unwanted.add(id);
+        world.clients().change(via, via.member().change(new MemberChange.Remove(id)));
+    }
+
+    private void add(SimulatedMember via) {
+        MemberInfo joining = World.info(nextMember++);
+        MemberInfo nameless = new MemberInfo(joining.id(), "", joining.peerUrls(), List.of());
+        var change = via.member().change(new MemberChange.Add(nameless));
+        world.clients().change(via, change);
+        var _ = change.thenAccept(outcome -> {
+            if (outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE) {
+                List<MemberInfo> met = via.member().members();
+                world.timeline().after(0, () -> world.join(joining, met).start());
+            }
+        });
+    }
+}

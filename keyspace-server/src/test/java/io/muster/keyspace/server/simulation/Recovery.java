@@ -1,0 +1,226 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.store.Tree;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/// The end of a schedule: all faults end, the operator repairs what only an operator can, and the members must
+/// agree.
+final class Recovery {
+    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final int STEPS_TO_MEET = 6;
+
+    // The longest time to live, and what it takes to expire a key.
+    private static final long LIFETIME_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    private final World world;
+    private final Operator operator;
+    private Predicate<SimulatedMember> inUse = _ -> true;
+
+    Recovery(World world, Operator operator) {
+        this.world = world;
+        this.operator = operator;
+    }
+
+    void run() {
+        world.tell("all faults end");
+        world.network().heal();
+        for (SimulatedMember member : List.copyOf(world.members())) {
+            member.mendDisk();
+            member.setClock(Duration.ZERO);
+            member.supportUpTo(ClusterRecord.LATEST_VERSION);
+        }
+        startAll();
+        SimulatedHistory first = world.histories().all().getFirst();
+        SimulatedHistory kept = world.histories().all().size() == 1 && first.keepsQuorum() ? first : repair();
+        await("the members do not agree", () -> agree(kept, members(kept)));
+        if (members(kept).stream().anyMatch(SimulatedMember::awaitsRestart)) {
+            members(kept).forEach(this::upgrade);
+        }
+        await("the cluster version is not raised", () -> isRaisedIfPossible(kept) && agree(kept, members(kept)));
+        long limit = world.timeline().nanos() + LIFETIME_NANOS_MAX;
+        while (hasTemporary(kept.log().image().root())) {
+            if (world.timeline().nanos() > limit) {
+                throw new Violation("keys have outlived their time");
+            }
+            goOn();
+        }
+        compareStates();
+    }
+
+    /// Lets all histories meet, and then keeps one of them.
+    private SimulatedHistory repair() {
+        for (int i = 0; i < STEPS_TO_MEET; i++) {
+            goOn();
+        }
+        compareStates();
+        SimulatedHistory kept = survivor().orElseGet(this::restoreAll);
+        world.tell("the operator keeps " + kept);
+        inUse = member -> isMember(kept, member);
+        world.members().stream().filter(inUse.negate()).forEach(SimulatedMember::kill);
+        // A member believes another history that it was removed.
+        if (world.histories().all().stream().allMatch(other -> other == kept || !hasRemoved(other))) {
+            await("the members with the same data do not agree", () -> agree(kept, sharing(kept)));
+            await("a member of another history does not stop", () -> oddOnesHaveStopped(kept));
+        }
+        for (SimulatedMember member : members(kept)) {
+            if (member.history() != kept && !(mayJoin(kept, member) && !member.hasLeft())) {
+                world.tell("member " + member.id() + " is emptied");
+                member.loseDisk();
+            }
+        }
+        members(kept).forEach(SimulatedMember::comeBack);
+        return kept;
+    }
+
+    /// The history that must work without the operator's help, if there is one.
+    private Optional<SimulatedHistory> survivor() {
+        return world.histories().all().reversed().stream()
+                .filter(history -> history.keepsQuorum() && (history.isEstablished() || isAwaited(history)))
+                // A forced start does not bring back a member that was removed.
+                .filter(history -> !history.voters().stream().allMatch(history::isRemoved))
+                .findFirst();
+    }
+
+    // Members that were restored from the same file form a cluster.
+    private boolean isAwaited(SimulatedHistory history) {
+        return !history.origin().isEmpty()
+                && world.histories().isFirstOfItsOrigin(history)
+                && world.members().stream()
+                                .filter(member -> member.history() == history && !member.hasLeft())
+                                .count()
+                        > world.founders().size() / 2;
+    }
+
+    private SimulatedHistory restoreAll() {
+        world.tell("all initial members are restored");
+        StoreImage file = world.histories().all().getFirst().log().image();
+        List<SimulatedMember> founders = world.members().stream()
+                .filter(member -> world.founders().contains(member.id()))
+                .toList();
+        world.members().forEach(SimulatedMember::kill);
+        founders.forEach(member -> operator.restore(member, file));
+        return founders.getFirst().history();
+    }
+
+    private boolean oddOnesHaveStopped(SimulatedHistory kept) {
+        List<Long> holders = sharing(kept).stream().map(SimulatedMember::id).toList();
+        return members(kept).stream()
+                .filter(member -> member.history() != kept && member.isRunning() && !member.wasStoppedAsOdd())
+                .noneMatch(member -> member.member().voters().stream()
+                                .filter(holders::contains)
+                                .count()
+                        > member.member().voters().size() / 2);
+    }
+
+    private static boolean mayJoin(SimulatedHistory history, SimulatedMember member) {
+        Origin origin = member.history().origin();
+        return !member.hasLog() && (origin.isEmpty() || origin.equals(history.origin()));
+    }
+
+    private static boolean hasRemoved(SimulatedHistory history) {
+        return !history.log().image().members().removed().isEmpty();
+    }
+
+    private boolean isMember(SimulatedHistory history, SimulatedMember member) {
+        return !history.isRemoved(member.id())
+                && (world.founders().contains(member.id())
+                        || history.log().image().members().member(member.id()).isPresent());
+    }
+
+    private List<SimulatedMember> members(SimulatedHistory history) {
+        return world.members().stream()
+                .filter(member -> isMember(history, member))
+                .toList();
+    }
+
+    private List<SimulatedMember> sharing(SimulatedHistory history) {
+        return members(history).stream()
+                .filter(member -> member.history() == history)
+                .toList();
+    }
+
+    private boolean agree(SimulatedHistory history, List<SimulatedMember> members) {
+        // A member below the cluster version is left out until it is upgraded.
+        if (history.log().image().cluster().version() > ClusterRecord.FIRST_VERSION) {
+            members.forEach(this::upgrade);
+        }
+        return members.stream().anyMatch(SimulatedMember::isLeader)
+                && members.stream()
+                        .allMatch(member -> member.history() == history
+                                && member.applied() == history.log().last()
+                                && world.clients().hasToldAll(member));
+    }
+
+    // A member that was added but never started blocks the raise. That happens when the response is lost.
+    private boolean isRaisedIfPossible(SimulatedHistory history) {
+        StoreImage image = history.log().image();
+        return image.cluster().version() == ClusterRecord.LATEST_VERSION
+                || image.members().present().keySet().stream().anyMatch(id -> world.member(id) == null);
+    }
+
+    private void upgrade(SimulatedMember member) {
+        if (member.awaitsRestart()) {
+            world.tell("member " + member.id() + " is upgraded");
+            member.stop();
+            member.start();
+        }
+    }
+
+    private void await(String failure, BooleanSupplier done) {
+        long limit = world.timeline().nanos() + LIMIT_NANOS;
+        while (!done.getAsBoolean()) {
+            if (world.timeline().nanos() > limit) {
+                throw new Violation(failure + " a minute after all faults have ended: " + state());
+            }
+            goOn();
+        }
+    }
+
+    // A member may still halt because of an earlier fault of its disk.
+    private void goOn() {
+        world.runUntil(world.timeline().nanos() + STEP_NANOS);
+        startAll();
+    }
+
+    private void startAll() {
+        for (SimulatedMember member : List.copyOf(world.members())) {
+            if (inUse.test(member) && !member.hasLeft()) {
+                member.start();
+            }
+        }
+    }
+
+    private void compareStates() {
+        world.members().stream().filter(SimulatedMember::isRunning).forEach(member -> world.clients()
+                .backUp(member, _ -> {}));
+        world.runUntil(world.timeline().nanos() + STEP_NANOS);
+        world.check();
+    }
+
+    private static boolean hasTemporary(Tree tree) {
+        return tree.expiration() != null
+                || (tree instanceof Tree.Directory directory
+                        && directory.children().values().stream().anyMatch(Recovery::hasTemporary));
+    }
+
+    private String state() {
+        StringBuilder state = new StringBuilder();
+        world.members().forEach(member -> state.append(state.isEmpty() ? "member " : ", member ")
+                .append(member.id())
+                .append(member.isRunning() ? (member.isLeader() ? " leads at " : " at ") : " is down at ")
+                .append(member.applied())
+                .append(" of ")
+                .append(member.history().log().last())
+                .append(" in ")
+                .append(member.history()));
+        return state.toString();
+    }
+}

@@ -1,0 +1,128 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.server.raft.engine.LogProbe;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// All that follows from one bootstrap, restore or forced start. Raft's guarantees hold within a history. The
+/// simulation tells histories apart by what the members write, not by the IDs that they claim.
+final class SimulatedHistory {
+    private final World world;
+    private final int number;
+    private final Origin origin;
+    private final CommittedLog log;
+    private final Map<Long, Long> leaders = new HashMap<>();
+    private final Map<List<Long>, Long> votes = new HashMap<>();
+
+    // By member: the last committed entry when it lost its disk.
+    private final Map<Long, Long> missing = new HashMap<>();
+    private final Set<Long> committedMembers = new HashSet<>();
+    private Set<Long> voters;
+    private boolean mayLackQuorum;
+
+    SimulatedHistory(World world, int number, Origin origin, CommittedLog log) {
+        this.world = world;
+        this.number = number;
+        this.origin = origin;
+        this.log = log;
+        this.voters = new TreeSet<>(world.founders());
+    }
+
+    Origin origin() {
+        return origin;
+    }
+
+    CommittedLog log() {
+        return log;
+    }
+
+    /// The voters when the last entry was committed.
+    Set<Long> voters() {
+        return voters;
+    }
+
+    /// Notes that a member has applied an entry, and checks whether it may be committed.
+    void applied(long member, LogProbe probe, long index, long term) {
+        int version = log.image().cluster().version();
+        if (log.applied(index, term, probe.term())) {
+            voters = probe.voters();
+            Set<Long> holders = log.holders(index, term);
+            if (voters.stream().filter(holders::contains).count() <= voters.size() / 2) {
+                throw new Violation("member " + member + " has applied entry " + index + ", which only members "
+                        + holders + " have ever held, and the voters are " + voters);
+            }
+            if (log.image().cluster().version() > version) {
+                mustAllSupport(log.image().cluster().version());
+            }
+        }
+    }
+
+    private void mustAllSupport(int version) {
+        for (long id : voters) {
+            SimulatedMember voter = world.member(id);
+            if (voter != null && !voter.hasSupported(version) && !isRemoved(id)) {
+                throw new Violation(
+                        "cluster version " + version + " was committed, which member " + id + " has never supported");
+            }
+        }
+    }
+
+    boolean isRemoved(long member) {
+        return log.image().members().removed().contains(member);
+    }
+
+    /// Notes that a member leads, and checks whether it may.
+    void leads(long id, long term, LogProbe probe) {
+        Long other = leaders.putIfAbsent(term, id);
+        if (other != null && other != id) {
+            throw new Violation("members " + other + " and " + id + " both lead term " + term);
+        }
+        world.tell("member " + id + " leads term " + term + " of " + this + " with a log up to entry "
+                + probe.lastIndex());
+        log.mustHaveAll(term, probe.lastIndex(), index -> index <= probe.snapshotIndex() ? 0 : probe.termOf(index));
+    }
+
+    /// Notes a vote, and returns the member's earlier vote in that term, on any of its disks.
+    @Nullable
+    Long voted(long member, long term, long candidate) {
+        return votes.putIfAbsent(List.of(member, term), candidate);
+    }
+
+    void losesDiskOf(long member) {
+        missing.put(member, log.last());
+    }
+
+    /// The entry that a member must have again before it counts, because it lost its disk.
+    long missing(long member) {
+        return missing.getOrDefault(member, 0L);
+    }
+
+    /// Notes that a member has state of this history, and so can never join another.
+    void binds(long member) {
+        committedMembers.add(member);
+    }
+
+    /// Whether a quorum has had state of it. Until then, its members may still join another of the same origin.
+    boolean isEstablished() {
+        return voters.stream().filter(committedMembers::contains).count() > voters.size() / 2;
+    }
+
+    /// Notes that the operator may have taken its quorum. That excuses nothing but a lack of progress.
+    void mayLoseQuorum() {
+        mayLackQuorum = true;
+    }
+
+    boolean keepsQuorum() {
+        return !mayLackQuorum;
+    }
+
+    @Override
+    public String toString() {
+        return "history " + number;
+    }
+}

@@ -1,0 +1,56 @@
+package io.muster.keyspace.membership;
+
+import java.util.Map;
+import org.pcollections.PSortedMap;
+import org.pcollections.TreePMap;
+
+/// The replicated facts about a cluster as a whole. Immutable.
+///
+/// The cluster version decides which log entries, snapshot formats and frames members may use. It never decreases.
+/// Version 1 cannot store this record, so it is [#INITIAL] until the first raise.
+///
+/// @param version the cluster version
+/// @param supported the highest version that each member supports, by member ID, as of the last report
+/// @param historyId distinguishes this history from others with the same cluster ID; 0 until it is set
+/// @param restoredIndex the index at which the store continued after the last restore or forced start; 0 without one
+public record ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex) {
+    /// The `restoredIndex` of a restored store that has not applied an entry yet.
+    public static final long RESTORE_PENDING = -1;
+
+    /// The version of a cluster that has not committed one.
+    public static final int FIRST_VERSION = 1;
+
+    /// The highest version that this build supports.
+    public static final int LATEST_VERSION = 2;
+
+    public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);
+
+    /// Sorts by member ID, so that equal maps have equal encodings.
+    public static PSortedMap<Long, Integer> byId(Map<Long, Integer> versions) {
+        return TreePMap.from(Long::compareUnsigned, versions);
+    }
+
+    /// Records what all members support, and raises the version to the minimum.
+    public ClusterRecord withSupported(Map<Long, Integer> versions) {
+        int minimum = versions.values().stream().min(Integer::compare).orElse(version);
+        return new ClusterRecord(Math.max(version, minimum), byId(versions), historyId, restoredIndex);
+    }
+
+    public ClusterRecord withHistory(long id) {
+        return new ClusterRecord(version, supported, id, restoredIndex);
+    }
+
+    public ClusterRecord restoredAt(long index) {
+        return new ClusterRecord(version, supported, historyId, index);
+    }
+
+    /// Whether the next entry bumps the index.
+    public boolean isRestorePending() {
+        return restoredIndex == RESTORE_PENDING;
+    }
+
+    /// The record of another cluster that starts from this cluster's data, which may need this version.
+    public ClusterRecord forNewCluster() {
+        return new ClusterRecord(version, INITIAL.supported, 0, restoredIndex);
+    }
+}

@@ -1,0 +1,41 @@
+package io.muster.keyspace.wire;
+
+import io.muster.keyspace.membership.ClusterRecord;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The encoding of the [ClusterRecord] and its parts within an entry or a snapshot.
+final class ClusterCodec {
+    private ClusterCodec() {}
+
+    static void write(ByteWriter out, ClusterRecord cluster) {
+        writeVersions(out.number(cluster.version()), cluster.supported());
+        out.number(cluster.historyId()).signed(cluster.restoredIndex());
+    }
+
+    static ClusterRecord read(ByteReader in) {
+        return new ClusterRecord(version(in), ClusterRecord.byId(readVersions(in)), in.number(), in.signed());
+    }
+
+    static void writeVersions(ByteWriter out, Map<Long, Integer> versions) {
+        out.list(List.copyOf(versions.entrySet()), (to, member) -> to.number(member.getKey())
+                .number(member.getValue()));
+    }
+
+    static Map<Long, Integer> readVersions(ByteReader in) {
+        Map<Long, Integer> versions = new TreeMap<>();
+        for (int left = in.size(); left > 0; left--) {
+            versions.put(in.number(), version(in));
+        }
+        return versions;
+    }
+
+    private static int version(ByteReader in) {
+        long version = in.number();
+        if (version < ClusterRecord.FIRST_VERSION || version > Integer.MAX_VALUE) {
+            throw in.malformed("has the invalid cluster version " + version);
+        }
+        return (int) version;
+    }
+}

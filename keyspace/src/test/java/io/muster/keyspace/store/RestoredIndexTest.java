@@ -1,0 +1,69 @@
+package io.muster.keyspace.store;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.Command;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.wire.SnapshotCodec;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class RestoredIndexTest {
+    private static final Instant SAVED = Instant.parse("2030-01-01T00:00:00Z");
+    private static final Command WRITE = new Command.Set(Key.of("/a"), false, "1", null, false);
+
+    @Test
+    void indexIncreasesWithEachRestoreWhicheverImageIsUsed() {
+        StoreImage oldest = original();
+        StoreImage first = restored(oldest, SAVED.plusSeconds(10));
+        StoreImage second = restored(first, SAVED.plusSeconds(20));
+        StoreImage third = restored(oldest, SAVED.plusSeconds(30));
+        assertTrue(oldest.index() < first.index() && first.index() < second.index() && second.index() < third.index());
+        assertEquals(third.index() - 1, third.cluster().restoredIndex());
+    }
+
+    @Test
+    void onlyTheFirstEntryBumps() {
+        Store store = load(restored(original(), SAVED));
+        long index = store.index();
+        store.apply(new Entry(SAVED.plusSeconds(60), List.of(WRITE)));
+        assertEquals(index + 1, store.index());
+    }
+
+    @Test
+    void clockThatIsNotSetGivesTheFixedBump() {
+        assertEquals(7 + RestoredIndex.FIXED_BUMP, RestoredIndex.after(7, Instant.EPOCH));
+    }
+
+    @Test
+    void explicitBumpIsExactAndRecorded() {
+        Store store = load(RestoredIndex.bump(original(), 50));
+        store.apply(new Entry(SAVED, List.of(WRITE)));
+        assertEquals(52, store.index());
+        assertEquals(51, store.cluster().restoredIndex());
+    }
+
+    private static StoreImage original() {
+        Store store = new Store(10);
+        store.apply(new Entry(SAVED, List.of(new Command.SetVersions(Map.of(1L, 2)), WRITE)));
+        return store.image();
+    }
+
+    private static StoreImage restored(StoreImage image, Instant time) {
+        Store store = load(RestoredIndex.bump(image));
+        store.apply(new Entry(time, List.of(WRITE)));
+        return store.image();
+    }
+
+    private static Store load(StoreImage image) {
+        var bytes = new ByteArrayOutputStream();
+        SnapshotCodec.encode(image, bytes::write);
+        Store store = new Store(10);
+        store.restore(SnapshotCodec.decode(bytes.toByteArray()));
+        return store;
+    }
+}

@@ -1,0 +1,49 @@
+package io.muster.keyspace.wire;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.keyspace.Command;
+import io.muster.keyspace.store.Entry;
+import io.muster.keyspace.store.Store;
+import java.io.ByteArrayOutputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ClusterRecordTest {
+    private final Store store = new Store(10);
+
+    @Test
+    void versionIsTheMinimumNeverDecreasesAndTakesNoIndex() {
+        report(Map.of(1L, 4, 2L, 3));
+        assertEquals(3, store.cluster().version());
+
+        report(Map.of(1L, 4, 3L, 2));
+        assertEquals(3, store.cluster().version());
+        assertEquals(Map.of(1L, 4, 3L, 2), store.cluster().supported());
+        assertEquals(0, store.index());
+    }
+
+    @Test
+    void snapshotFormatChangesOnlyWithTheRaise() {
+        assertEquals(3, snapshot()[0]);
+
+        report(Map.of(1L, 2, -1L, 3));
+
+        assertEquals(4, snapshot()[0]);
+        Store restored = new Store(10);
+        restored.restore(SnapshotCodec.decode(snapshot()));
+        assertEquals(store.cluster(), restored.cluster());
+    }
+
+    private void report(Map<Long, Integer> supported) {
+        store.apply(new Entry(Instant.EPOCH, List.of(new Command.SetVersions(supported))));
+    }
+
+    private byte[] snapshot() {
+        var bytes = new ByteArrayOutputStream();
+        SnapshotCodec.encode(store.image(), bytes::write);
+        return bytes.toByteArray();
+    }
+}
