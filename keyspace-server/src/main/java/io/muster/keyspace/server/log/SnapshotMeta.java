@@ -8,6 +8,9 @@ import java.util.List;
 /// @param term the Raft term of that entry
 /// @param group the members as of that entry
 public record SnapshotMeta(long index, long term, Group group) {
+    /// The index of the snapshot that a restore writes. A running member never takes one that early.
+    public static final long RESTORED_INDEX = 1;
+
     /// The members of a Raft group.
     ///
     /// @param sinceIndex the Raft index of the entry that created this group; 0 for the founders

@@ -164,10 +164,8 @@ final class OwnHistory {
     /// @param witnessed whether the two were already linked when that history got its ID
     void join(HistoryClaim other, boolean witnessed) {
         boolean hasRun = other.history().hasId() || other.published() || other.applied();
-        // EmptyLog watches over a blank member by itself, but cannot tell that a restored one is unused.
-        boolean tookPart = witnessed && (claim.isBlank() || !claim.unused());
         boolean continues = history.isInherited() && !claim.unused() && logHolds(other.history());
-        if (hasRun && !tookPart && !continues && !hasBegun(other.history())) {
+        if (hasRun && !witnessed && !continues && !hasBegun(other.history())) {
             // This member may have had another disk in that history, with votes and acknowledged entries.
             engine.distrustLog();
         }

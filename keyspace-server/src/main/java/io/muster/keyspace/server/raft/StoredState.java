@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// The keyspace in a data directory that no running member uses. Backups read it, and members of a new
 /// cluster start from it.
 public final class StoredState {
-    private static final long FIRST_INDEX = 1;
     static final long FIRST_TERM = 1;
 
     // No member runs on this data, so no log waits while much is forced at once.
@@ -85,13 +84,14 @@ public final class StoredState {
                 image.cluster().forNewCluster());
         List<Long> ids =
                 storage.identity().members().stream().map(member -> member.id()).toList();
-        SnapshotMeta meta = new SnapshotMeta(FIRST_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
+        SnapshotMeta meta =
+                new SnapshotMeta(SnapshotMeta.RESTORED_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
         write(storage, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
     }
 
     /// Whether a log is as [#found] has left it.
     static boolean isUnused(Snapshot snapshot, long lastIndex) {
-        return snapshot.meta().index() == FIRST_INDEX && lastIndex == FIRST_INDEX;
+        return snapshot.meta().index() == SnapshotMeta.RESTORED_INDEX && lastIndex == SnapshotMeta.RESTORED_INDEX;
     }
 
     /// Creates a data directory with a snapshot, the log entries after it, and a vote.

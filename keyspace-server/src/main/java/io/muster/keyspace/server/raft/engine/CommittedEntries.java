@@ -25,10 +25,26 @@ final class CommittedEntries {
         }
         compare(request.getSender(), request.getPreviousLogIndex(), request.getPreviousLogTerm());
         for (LogEntry entry : request.getLogEntries()) {
-            if (entry.getIndex() > node.commitIndex()) {
+            if (entry.getIndex() > node.lastIndex()) {
                 return;
             }
             compare(request.getSender(), entry.getIndex(), entry.getTerm());
+            compareBatch(request.getSender(), entry);
+        }
+    }
+
+    // Two bootstraps use the same terms. Before either has a history ID, only the batches tell them apart.
+    private void compareBatch(RaftEndpoint leader, LogEntry entry) {
+        long index = entry.getIndex();
+        if (node.hasEntry(index)
+                && node.termOf(index) == entry.getTerm()
+                && node.operation(index) instanceof Operation.Batch own
+                && entry.getOperation() instanceof Operation.Batch other
+                && own.number() != other.number()) {
+            throw new IllegalStateException("this member belongs to another history than its cluster: the leader,"
+                    + " member " + leader + ", has another entry " + index + " of term " + entry.getTerm()
+                    + "; find out which data is right, and let the other member join again with an empty data"
+                    + " directory");
         }
     }
 

@@ -9,6 +9,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
 import io.muster.keyspace.server.log.LogRecord;
+import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rule that a member without a log counts for no majority of members that have one.
+/// The rule that a member without a log counts for no majority of members that have one. A restored snapshot
+/// without entries after it is no log either.
 ///
 /// Such a member may be new, or may have lost its disk, along with votes and with entries that were
 /// acknowledged because it had them. It cannot tell which. If it voted for a candidate that lacks such an
@@ -44,6 +46,7 @@ final class EmptyLog {
     private final EngineNode node;
     private final Consumer<Boolean> remember;
     private final boolean restarted;
+    private final long start;
     private final UncountedResponses uncounted;
 
     // By term, including those of earlier processes.
@@ -59,8 +62,9 @@ final class EmptyLog {
         this.uncounted = new UncountedResponses(node);
         this.restarted = recovered.lacking();
         this.othersHaveOne = restarted;
-        this.mayHaveForgotten = restarted
-                || (recovered.entries().isEmpty() && recovered.snapshot().isEmpty());
+        long snapshot = recovered.snapshot().map(found -> found.meta().index()).orElse(0L);
+        this.start = snapshot == SnapshotMeta.RESTORED_INDEX ? snapshot : 0;
+        this.mayHaveForgotten = restarted || (recovered.entries().isEmpty() && snapshot == start);
         recall(recovered.votes());
     }
 
@@ -82,7 +86,7 @@ final class EmptyLog {
         noteVote();
         if (mayHaveForgotten && !othersHaveOne && tellsOfALog(message)) {
             RaftEndpoint elected = votes.get(lastTerm(message));
-            if (node.lastIndex() > 0
+            if (node.lastIndex() > start
                     || message.getSender().equals(elected)
                     || node.self().equals(elected)) {
                 // This member has begun the log, or took part in the election of the leader that did. If it led
@@ -160,12 +164,13 @@ final class EmptyLog {
         }
     }
 
-    private static boolean tellsOfALog(RaftMessage message) {
+    private boolean tellsOfALog(RaftMessage message) {
         return switch (message) {
-            case PreVoteRequest request -> request.getLastLogIndex() > 0;
-            case VoteRequest request -> request.getLastLogIndex() > 0;
+            case PreVoteRequest request -> request.getLastLogIndex() > start;
+            case VoteRequest request -> request.getLastLogIndex() > start;
             case AppendEntriesRequest request ->
-                request.getPreviousLogIndex() > 0 || !request.getLogEntries().isEmpty();
+                request.getPreviousLogIndex() > start
+                        || !request.getLogEntries().isEmpty();
             case InstallSnapshotRequest _ -> true;
             default -> false;
         };
