@@ -170,6 +170,10 @@ public final class KeyspaceServer implements RunningServer {
     private void stopForGood() {
         log().error("the member has been permanently removed from the cluster");
         log().info("the data-dir used by this member must be removed.");
+        if (member.members().stream().anyMatch(listed -> listed.id() == member.id())) {
+            log().warn("unless this member was removed with etcdctl member remove, keep a copy of its data-dir: another"
+                    + " member was probably started with --force-new-cluster, and may lack writes that this one has");
+        }
         close();
     }
 

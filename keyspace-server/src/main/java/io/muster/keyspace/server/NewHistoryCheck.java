@@ -10,7 +10,7 @@ import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.webclient.WebClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,59 +18,70 @@ import org.slf4j.LoggerFactory;
 final class NewHistoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(NewHistoryCheck.class);
 
+    private record Peer(List<String> urls, RunningCluster cluster) {}
+
     private NewHistoryCheck() {}
 
-    /// Checks `--force-new-cluster`, which is easily left in the configuration.
+    /// Checks `--force-new-cluster`, which is easily left in the configuration, or set on several members.
     ///
-    /// @throws StartFailure when this member and those that respond are a quorum
+    /// @throws StartFailure when the cluster runs without this member, or has a quorum with it
     static void ofForcedStart(MemberIdentity identity, ClientTls tls) throws StartFailure, InterruptedException {
-        // A member that has lost its disk responds too, but knows of no started member.
-        List<String> running =
-                responding(identity, tls, cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted));
+        List<Peer> running = running(identity, tls);
+        String refused = "--force-new-cluster refused: cluster " + Long.toHexString(identity.clusterId());
+        List<Peer> without = running.stream()
+                .filter(peer -> peer.cluster().member(identity.memberId()).isEmpty())
+                .toList();
+        if (!without.isEmpty()) {
+            throw new StartFailure(refused + " already runs without this member, on " + describe(without)
+                    + ". To join it, remove the flag, run etcdctl member add and start with an empty data directory."
+                    + " To replace its data with this member's, stop it first");
+        }
         if (!running.isEmpty() && 2 * (running.size() + 1) > identity.members().size()) {
-            throw new StartFailure("--force-new-cluster refused: cluster " + Long.toHexString(identity.clusterId())
-                    + " has a quorum with this member and the running members " + String.join(", ", running)
+            throw new StartFailure(refused + " has a quorum with this member and the members running on "
+                    + describe(running)
                     + ". To rejoin them, remove --force-new-cluster and ETCD_FORCE_NEW_CLUSTER. To replace their"
                     + " data with this member's, stop them first");
         }
     }
 
-    /// Checks the first start from a restored snapshot. A cluster at version 1 may have members of an earlier build,
-    /// whose links do not compare histories.
+    /// Checks the first start from a restored snapshot, where the links cannot compare histories: a cluster at
+    /// version 1 may have members of an earlier build, and no cluster accepts links from an ID that it has removed.
     ///
     /// @throws StartFailure when this member has already run in such a cluster
     static void ofRestore(MemberIdentity identity, ClientTls tls) throws StartFailure, InterruptedException {
-        List<String> running = responding(
-                identity,
-                tls,
-                cluster -> cluster.version() == ClusterRecord.FIRST_VERSION
-                        && cluster.member(identity.memberId())
-                                .filter(NewHistoryCheck::hasStarted)
-                                .isPresent());
+        List<Peer> running = running(identity, tls).stream()
+                .filter(peer -> peer.cluster()
+                        .member(identity.memberId())
+                        .map(self -> peer.cluster().version() == ClusterRecord.FIRST_VERSION && hasStarted(self))
+                        .orElse(true))
+                .toList();
         if (!running.isEmpty()) {
             throw new StartFailure("this member belongs to another history than its cluster: it was restored from a"
-                    + " snapshot, but has already run with the running members " + String.join(", ", running)
+                    + " snapshot, but has already run with the members running on " + describe(running)
                     + ". To keep their data, remove this member (etcdctl member remove) and add it again with an"
                     + " empty data directory. To restore the snapshot, stop all members first and restore each from"
                     + " the same file");
         }
     }
 
-    private static List<String> responding(MemberIdentity identity, ClientTls tls, Predicate<RunningCluster> counted)
-            throws InterruptedException {
-        List<String> running = new ArrayList<>();
+    // A member that has lost its disk responds too, but knows of no started member.
+    private static List<Peer> running(MemberIdentity identity, ClientTls tls) throws InterruptedException {
+        List<Peer> running = new ArrayList<>();
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
             for (MemberInfo member : identity.members()) {
-                if (member.id() != identity.memberId()
-                        && RunningCluster.askTwice(http, member.peerUrls(), LOG::info)
-                                .filter(cluster -> cluster.clusterId() == identity.clusterId())
-                                .filter(counted)
-                                .isPresent()) {
-                    running.add(member.hexId() + " at " + String.join(",", member.peerUrls()));
+                if (member.id() != identity.memberId()) {
+                    RunningCluster.askTwice(http, member.peerUrls(), LOG::info)
+                            .filter(cluster -> cluster.clusterId() == identity.clusterId())
+                            .filter(cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted))
+                            .ifPresent(cluster -> running.add(new Peer(member.peerUrls(), cluster)));
                 }
             }
         }
         return running;
+    }
+
+    private static String describe(List<Peer> peers) {
+        return peers.stream().map(peer -> String.join(",", peer.urls())).collect(Collectors.joining(" and "));
     }
 
     private static boolean hasStarted(MemberInfo member) {

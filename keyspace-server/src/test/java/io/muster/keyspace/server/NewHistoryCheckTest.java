@@ -10,6 +10,7 @@ import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.testing.Eventually;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class NewHistoryCheckTest {
     private static final String FORCE = "--force-new-cluster";
+    private static final String TOKEN = "--initial-cluster-token=t";
 
     @Test
     void forcedStartIsRefusedWhileTheClusterHasAQuorum(@TempDir Path root) throws Exception {
@@ -55,30 +57,63 @@ class NewHistoryCheckTest {
     }
 
     @Test
+    void memberThatTheRunningClusterHasRemovedCannotBeForcedOrRestored(@TempDir Path root) throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place one = servers.place("one");
+            Place two = servers.place("two");
+            String listed = one.listed() + "," + two.listed();
+            String initial = "--initial-cluster=" + listed;
+            KeyspaceServer first = servers.start(one, initial, TOKEN);
+            KeyspaceServer second = servers.start(two, initial, TOKEN);
+            awaitPublished(servers, one);
+            first.close();
+            second.close();
+            servers.start(one, initial, TOKEN, FORCE);
+            awaitWrite(servers, one);
+            Place restored = restore(two, listed, root);
+
+            StartFailure forced = assertThrows(StartFailure.class, () -> servers.start(two, initial, TOKEN, FORCE));
+            StartFailure begun = assertThrows(StartFailure.class, () -> servers.start(restored, initial, TOKEN));
+
+            String message = String.valueOf(forced.getMessage());
+            assertTrue(message.contains("runs without this member") && message.contains(one.peerUrl()), message);
+            assertTrue(String.valueOf(begun.getMessage()).contains("another history"), begun::getMessage);
+        }
+    }
+
+    @Test
     void restoredMemberIsRefusedByAClusterAtTheFirstVersion(@TempDir Path root) throws Exception {
         try (Servers servers = new Servers(root)) {
             Place one = servers.place("one");
             Place two = servers.place("two");
             String listed = one.listed() + "," + two.listed();
-            String[] flags = {"--initial-cluster=" + listed, "--initial-cluster-token=t", "--max-cluster-version=1"};
+            String[] flags = {"--initial-cluster=" + listed, TOKEN, "--max-cluster-version=1"};
             KeyspaceServer first = servers.start(one, flags);
             servers.start(two, flags);
-            Eventually.polling("both members to publish", Duration.ofMillis(20))
-                    .until(() -> servers.members(two).stream()
-                            .noneMatch(member -> member.name().isEmpty()));
+            awaitPublished(servers, two);
             first.close();
-            Place restored = one.withData(root.resolve("restored"));
-            NewCluster.of("one", listed, "t", List.of(one.peerUrl()))
-                    .begin(
-                            restored.dataDir(),
-                            null,
-                            Backup.of(one.dataDir(), null, root).image());
+            Place restored = restore(one, listed, root);
 
             StartFailure refusal = assertThrows(StartFailure.class, () -> servers.start(restored, flags));
 
             String message = String.valueOf(refusal.getMessage());
             assertTrue(message.contains("another history") && message.contains(two.peerUrl()), message);
         }
+    }
+
+    private static Place restore(Place member, String listed, Path root) throws IOException {
+        Place restored = member.withData(root.resolve("restored"));
+        NewCluster.of(member.name(), listed, "t", List.of(member.peerUrl()))
+                .begin(
+                        restored.dataDir(),
+                        null,
+                        Backup.of(member.dataDir(), null, root).image());
+        return restored;
+    }
+
+    private static void awaitPublished(Servers servers, Place place) {
+        Eventually.polling("all members to publish", Duration.ofMillis(20)).until(() -> servers.members(place).stream()
+                .noneMatch(member -> member.name().isEmpty()));
     }
 
     private static void awaitWrite(Servers servers, Place place) {

@@ -31,7 +31,8 @@ public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean in
         String id = Long.toHexString(member);
         String replace = "run etcdctl member remove " + id + ", then add it again with an empty data directory";
         if (otherHistory.contains(member)) {
-            return "member " + id + " belongs to another history; if that is the wrong one, " + replace;
+            return "member " + id + " belongs to another history and may hold the only copy of its data; if that data"
+                    + " is not needed, " + replace + "; otherwise follow the steps in its log";
         }
         if (!otherData.contains(member)) {
             return "";

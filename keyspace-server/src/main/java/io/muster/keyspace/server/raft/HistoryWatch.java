@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,8 +43,9 @@ final class HistoryWatch {
     private final Scheduler scheduler;
     private final Map<Long, Peer> peers = new TreeMap<>();
     private volatile Set<Long> foreign = Set.of();
-    private boolean outnumbered;
-    private long outnumberedSince;
+    private final Condition outnumbered = new Condition();
+    private final Condition quorumLost = new Condition();
+    private boolean reportedLostQuorum;
     private volatile boolean recording;
 
     HistoryWatch(
@@ -87,6 +89,7 @@ final class HistoryWatch {
         peers.keySet().removeAll(store.members().removed());
         compare();
         stopIfOutnumbered();
+        reportLostQuorum();
         record();
         settle();
     }
@@ -94,7 +97,7 @@ final class HistoryWatch {
     private void compare() {
         own.refresh();
         for (Peer peer : peers.values()) {
-            if (own.hasBegun(peer.claim().history()) || (own.claim().mayJoin(peer.claim()) && !hasSource())) {
+            if (own.hasBegun(peer.claim().history()) || (own.claim().mayJoin(peer.claim()) && prefers(peer.claim()))) {
                 own.join(peer.claim(), peer.witnessed());
             }
         }
@@ -116,38 +119,74 @@ final class HistoryWatch {
         links.exclude(conflicting);
     }
 
-    // An unused member changes its mind only when the history that it expects is out of reach. It takes a connected
-    // member's history only, so that it does not alternate between two that are both out of reach.
-    private boolean hasSource() {
+    // An unused member changes its mind only for a history with more connected members, so that it does not
+    // alternate between two, and follows the one that can have a quorum. A leader may be about to commit the first
+    // batch of its own history; if it cannot, it steps down.
+    private boolean prefers(HistoryClaim other) {
         History expected = own.claim().history();
-        List<HistoryClaim> holders =
-                claims().stream().filter(other -> other.holds() && isUp(other)).toList();
         return expected.hasId()
-                && (holders.isEmpty()
-                        || holders.stream().anyMatch(other -> other.history().id() == expected.id()));
+                ? holders(other.history()).size() > holders(expected).size()
+                : expected.isInherited()
+                        || !other.history().hasId()
+                        || engine.status().role() != MemberRole.LEADER;
+    }
+
+    private List<HistoryClaim> holders(History history) {
+        return claims().stream()
+                .filter(other -> other.holds() && other.history().id() == history.id() && isUp(other))
+                .toList();
     }
 
     private void stopIfOutnumbered() {
+        HistoryClaim self = own.claim();
         Set<Long> voters = engine.group().voters();
         List<HistoryClaim> others = claims().stream()
-                .filter(other -> foreign.contains(other.member()) && voters.contains(other.member()) && isUp(other))
+                .filter(other -> foreign.contains(other.member()) && isUp(other))
                 .toList();
+        List<HistoryClaim> voting =
+                others.stream().filter(other -> voters.contains(other.member())).toList();
         // In a tie, neither side has a quorum. Only a member that has never run gives way.
-        boolean givesWay = own.claim().unused() && others.stream().anyMatch(other -> !other.unused());
-        boolean before = outnumbered;
-        outnumbered = !own.claim().isBlank() && 2 * others.size() + (givesWay ? 1 : 0) > voters.size();
-        if (!before) {
-            outnumberedSince = scheduler.nanoTime();
-        }
-        boolean confirmed = scheduler.nanoTime() - outnumberedSince >= CONFIRMATION_NANOS;
-        if (outnumbered && confirmed) {
+        boolean givesWay = self.unused() && voting.stream().anyMatch(other -> !other.unused());
+        // A restored member has the initial IDs as voters, but the running cluster may have replaced those members.
+        boolean runsWithout = self.unused() && others.stream().anyMatch(this::hasQuorumWithoutThisMember);
+        if (outnumbered.lasts(
+                !self.isBlank() && (runsWithout || 2 * voting.size() + (givesWay ? 1 : 0) > voters.size()))) {
             String theirs = others.stream()
                     .map(other -> "member " + Long.toHexString(other.member()) + " has "
                             + other.history().describe())
                     .collect(Collectors.joining(", "));
             engine.halt(new UnusableDataDir("this member belongs to another history than its cluster: it has "
-                    + own.claim().history().describe() + ", but " + theirs + ". " + REMEDY));
+                    + self.history().describe() + ", but " + theirs + ". " + REMEDY));
         }
+    }
+
+    private boolean hasQuorumWithoutThisMember(HistoryClaim other) {
+        long connected = holders(other.history()).stream()
+                .filter(holder -> other.started().contains(holder.member()))
+                .count();
+        return 2 * connected > other.started().size();
+    }
+
+    // Members without the log do not vote, so a history in which most voters lack it cannot elect a leader.
+    private void reportLostQuorum() {
+        HistoryClaim self = own.claim();
+        Set<Long> voters = engine.group().voters();
+        long lacking = Stream.concat(Stream.of(self), claims().stream().filter(this::isUp))
+                .filter(claim ->
+                        claim.unused() && claim.history().id() == self.history().id())
+                .filter(claim -> voters.contains(claim.member()))
+                .count();
+        boolean lost = self.history().hasId() && engine.status().leaderId() == 0 && 2 * lacking > voters.size();
+        boolean confirmed = quorumLost.lasts(lost);
+        if (confirmed && !reportedLostQuorum) {
+            LOG.error(
+                    "{} cannot regain a quorum: most voters were emptied or restored again while another member kept it."
+                            + " To keep that member's data, stop the others, start it once with --force-new-cluster, and"
+                            + " add them again, emptied. To restore a snapshot, stop all members first and restore each"
+                            + " from the same file",
+                    self.history().describe());
+        }
+        reportedLostQuorum = confirmed;
     }
 
     // Keeps the ID in the replicated state, which is also how an inherited history gets one.
@@ -187,5 +226,19 @@ final class HistoryWatch {
 
     private boolean isUp(HistoryClaim other) {
         return links.isUp(other.member());
+    }
+
+    private final class Condition {
+        private boolean held;
+        private long since;
+
+        /// Whether it has held at every call for the confirmation time.
+        boolean lasts(boolean holds) {
+            if (!held) {
+                since = scheduler.nanoTime();
+            }
+            held = holds;
+            return holds && scheduler.nanoTime() - since >= CONFIRMATION_NANOS;
+        }
     }
 }

@@ -63,7 +63,7 @@ class ConsoleTest {
         String page = get("/").body();
 
         assertTrue(page.contains("<p class=\"pill\">Diverged</p>"), page);
-        assertTrue(page.contains("member ce2a822cea30bfca belongs to another history; if that is the wrong one"), page);
+        assertTrue(page.contains("member ce2a822cea30bfca belongs to another history and may hold"), page);
     }
 
     @Test

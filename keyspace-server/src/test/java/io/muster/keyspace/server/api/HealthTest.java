@@ -113,9 +113,9 @@ class HealthTest {
         assertEquals(200, health.statusCode());
         assertEquals(
                 "{\"health\":\"true\",\"divergence\":\"member b2 has data that a quorum contradicts; run etcdctl member"
-                        + " remove b2, then add it again with an empty data directory. member c3 belongs to another history;"
-                        + " if that is the wrong one, run etcdctl member remove c3, then add it again with an empty data"
-                        + " directory\"}",
+                        + " remove b2, then add it again with an empty data directory. member c3 belongs to another history"
+                        + " and may hold the only copy of its data; if that data is not needed, run etcdctl member remove"
+                        + " c3, then add it again with an empty data directory; otherwise follow the steps in its log\"}",
                 health.body());
         assertEquals(200, get("/readyz").statusCode());
     }

@@ -10,6 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.MemberIdentity;
@@ -61,6 +64,22 @@ class HistoriesTest {
         awaitStop(3);
         assertEquals("first", cluster.get(3, "/a", Consistency.LOCAL));
         assertEquals("later", cluster.get(1, "/a", Consistency.LINEARIZABLE));
+    }
+
+    @Test
+    void memberRestoredAloneStopsAlthoughAnotherWasReplaced() throws IOException {
+        assertEquals(MemberVerdict.DONE, cluster.change(1, new MemberChange.Remove(2)));
+        cluster.stop(2);
+        long successor = cluster.join(1);
+        awaitHistory(1, 3, successor);
+        StoreImage backup = backup();
+        cluster.stop(3);
+        write(1, "/a", "later");
+        restore(3, backup, List.of(cluster.info(1), cluster.info(2), cluster.info(3)));
+
+        cluster.startMember(3);
+
+        awaitStop(3);
     }
 
     @Test
@@ -228,12 +247,12 @@ class HistoriesTest {
     }
 
     private void restore(long id, StoreImage backup) throws IOException {
+        restore(id, backup, cluster.settings(id).membership().members());
+    }
+
+    private void restore(long id, StoreImage backup, List<MemberInfo> members) throws IOException {
         Directories.delete(cluster.dataDir(id));
         Membership membership = cluster.settings(id).membership();
-        StoredState.found(
-                cluster.dataDir(id),
-                null,
-                new MemberIdentity(membership.clusterId(), id, membership.members()),
-                backup);
+        StoredState.found(cluster.dataDir(id), null, new MemberIdentity(membership.clusterId(), id, members), backup);
     }
 }
