@@ -24,6 +24,7 @@ final class ChaosCluster implements AutoCloseable {
     private final WrongClocks clocks = new WrongClocks();
     private final List<ChaosMember> members = new ArrayList<>();
     private final List<HistoryListener> listeners = new ArrayList<>();
+    private final List<String> initialIds = new ArrayList<>();
     private boolean closed;
 
     private ChaosCluster(Path directory, Network network) {
@@ -49,7 +50,16 @@ final class ChaosCluster implements AutoCloseable {
         members.forEach(ChaosMember::start);
         beginHistory();
         // Restores and bootstraps use these IDs again.
-        members.forEach(member -> network.know(Map.of(Long.parseUnsignedLong(member.id(), 16), member.number())));
+        for (ChaosMember member : members) {
+            String id = member.id();
+            initialIds.add(id);
+            network.know(Map.of(Long.parseUnsignedLong(id, 16), member.number()));
+        }
+    }
+
+    /// Whether a running member has the ID that a bootstrap or a restore gives it. A replaced member has another.
+    boolean hasInitialId(ChaosMember member) {
+        return initialIds.contains(member.id());
     }
 
     /// Limits all members but one to cluster version 1, from their next start. That keeps the version even while

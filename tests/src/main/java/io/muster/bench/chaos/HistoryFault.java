@@ -95,8 +95,8 @@ sealed interface HistoryFault extends Fault {
         }
     }
 
-    /// All members but one lose their disks, boot first, and bootstrap an empty cluster. The survivor stops, and
-    /// the cluster is recovered from its data.
+    /// All members but one lose their disks, boot first, and bootstrap an empty cluster. The survivor stops, or
+    /// has no quorum if it knows them under other IDs. The cluster is recovered from its data.
     record EmptiedMajority(int pick) implements HistoryFault {
         @Override
         public String name() {
@@ -106,8 +106,10 @@ sealed interface HistoryFault extends Fault {
         @Override
         public boolean strike(ChaosCluster cluster) {
             ChaosMember survivor = cluster.member(pick);
-            Inheritance state = loseQuorum(cluster, survivor);
             List<ChaosMember> emptied = cluster.others(survivor);
+            boolean outnumbered =
+                    2 * emptied.stream().filter(cluster::hasInitialId).count() > cluster.size();
+            Inheritance state = loseQuorum(cluster, survivor);
             emptied.forEach(ChaosMember::bootstrap);
             // No operation of the surviving history explains this value, should it ever appear there.
             Eventually.await("a write to the empty cluster", ChaosCluster.RECOVERY_LIMIT, () -> emptied.getFirst()
@@ -115,7 +117,11 @@ sealed interface HistoryFault extends Fault {
                     .set(SharedKeys.key(0), "of another history")
                     .ok());
             survivor.start();
-            new Operator(cluster).awaitOtherHistory(survivor);
+            if (outnumbered) {
+                new Operator(cluster).awaitOtherHistory(survivor);
+            } else {
+                new Operator(cluster).awaitNoQuorum(survivor);
+            }
             cluster.endHistory();
             recover(cluster, survivor, state);
             return true;

@@ -51,9 +51,23 @@ record Operator(ChaosCluster cluster) {
 
     /// Waits until a member stops because most voters belong to another history.
     void awaitOtherHistory(ChaosMember odd) {
+        expectOtherHistory();
+        awaitRefusal(odd, OTHER_HISTORY);
+    }
+
+    /// Waits until a member that was just started beside another history fails a quorum read.
+    void awaitNoQuorum(ChaosMember odd) {
+        expectOtherHistory();
+        Eventually.await(odd.name() + " to fail a quorum read", ChaosCluster.RECOVERY_LIMIT, () -> {
+            odd.running().requireAlive();
+            requireNoQuorumRead(odd);
+            return true;
+        });
+    }
+
+    private void expectOtherHistory() {
         cluster.members().forEach(member -> cluster.expectedFailures()
                 .mayBeSaid(member.number(), "they do not replicate to each other"));
-        awaitRefusal(odd, OTHER_HISTORY);
     }
 
     /// Waits until a member that was just started stops for this reason. It must answer no quorum read until then.
@@ -63,16 +77,20 @@ record Operator(ChaosCluster cluster) {
             if (!member.runs()) {
                 return true;
             }
-            V2Client.Reply read = member.client().get("/v2/keys" + SharedKeys.key(0) + "?quorum=true");
-            if (read.ok() || read.status() == 404) {
-                throw new Eventually.Hopeless(member.name() + " must stop, but answered a quorum read: " + read);
-            }
+            requireNoQuorumRead(member);
             return false;
         });
         int exitCode = member.running().endedByItself().orElse(0);
         if (exitCode != 1 || !member.outputSinceStart().contains(reason)) {
             throw new IllegalStateException(member.name() + " ended with exit code " + exitCode + ", but must end with"
                     + " 1 and \"" + reason + "\"; see " + member.log());
+        }
+    }
+
+    private static void requireNoQuorumRead(ChaosMember member) throws IOException {
+        V2Client.Reply read = member.client().get("/v2/keys" + SharedKeys.key(0) + "?quorum=true");
+        if (read.ok() || read.status() == 404) {
+            throw new Eventually.Hopeless(member.name() + " must not serve, but answered a quorum read: " + read);
         }
     }
 

@@ -50,9 +50,11 @@ final class SimulatedHistory {
     void applied(long member, LogProbe probe, long index, long term) {
         int version = log.image().cluster().version();
         if (log.applied(index, term, probe.term())) {
+            // A leader may commit an entry and change the voters in one step.
+            Set<Long> before = index < probe.groupIndex() ? voters : probe.voters();
             voters = probe.voters();
-            Set<Long> holders = log.holders(index, term);
-            if (voters.stream().filter(holders::contains).count() <= voters.size() / 2) {
+            Set<Long> holders = holders(index, term);
+            if (!isQuorum(holders, voters) && !isQuorum(holders, before)) {
                 throw new Violation("member " + member + " has applied entry " + index + ", which only members "
                         + holders + " have ever held, and the voters are " + voters);
             }
@@ -60,6 +62,21 @@ final class SimulatedHistory {
                 mustAllSupport(log.image().cluster().version());
             }
         }
+    }
+
+    // Histories of one origin can begin with the same entries, up to their first batches.
+    private Set<Long> holders(long index, long term) {
+        Set<Long> holders = new TreeSet<>(log.holders(index, term));
+        for (SimulatedHistory other : world.histories().all()) {
+            if (index < log.firstBatch() && other.origin.equals(origin)) {
+                holders.addAll(other.log.holders(index, term));
+            }
+        }
+        return holders;
+    }
+
+    private static boolean isQuorum(Set<Long> members, Set<Long> voters) {
+        return voters.stream().filter(members::contains).count() > voters.size() / 2;
     }
 
     private void mustAllSupport(int version) {
@@ -109,7 +126,7 @@ final class SimulatedHistory {
 
     /// Whether a quorum has had state of it. Until then, its members may still join another of the same origin.
     boolean isEstablished() {
-        return voters.stream().filter(committedMembers::contains).count() > voters.size() / 2;
+        return isQuorum(committedMembers, voters);
     }
 
     /// Notes that the operator may have taken its quorum. That excuses nothing but a lack of progress.

@@ -50,6 +50,7 @@ final class SimulatedMember {
     private boolean odd;
     private int maxVersion = ClusterRecord.LATEST_VERSION;
     private int startedWith;
+    private int forcedWith;
     private int mostSupported;
 
     /// @param member the program
@@ -108,6 +109,7 @@ final class SimulatedMember {
 
     /// Starts the program with `--force-new-cluster`.
     void startAlone() {
+        forcedWith = Math.max(forcedWith, maxVersion);
         data.record().setForced(true);
         start(true);
         data.record().setForced(false);
@@ -190,6 +192,7 @@ final class SimulatedMember {
         losePower();
         data = newData();
         world.histories().diskLost(id());
+        forcedWith = 0;
         odd = false;
         left = false;
     }
@@ -313,8 +316,7 @@ final class SimulatedMember {
 
     private void halted(SimulatedProcess halting, String line) {
         halting.end();
-        if (line.contains("belongs to another history")
-                && !(history().keepsQuorum() && history().isEstablished())) {
+        if (line.contains("belongs to another history") && mayBeOdd()) {
             world.tell("member " + id() + " halts, because the others do not have " + history());
             odd = true;
         } else if (isTooOld(line)) {
@@ -332,9 +334,16 @@ final class SimulatedMember {
         });
     }
 
+    // A member without a log may have begun to receive a snapshot of any history.
+    private boolean mayBeOdd() {
+        return !(history().keepsQuorum() && history().isEstablished())
+                || (!hasLog() && world.histories().all().size() > 1);
+    }
+
+    // A forced start raises the version of the data before it commits anything.
     private boolean isTooOld(String refusal) {
         return refusal.contains("--max-cluster-version")
-                && history().log().image().cluster().version() > startedWith;
+                && Math.max(forcedWith, history().log().image().cluster().version()) > startedWith;
     }
 
     private void leave(SimulatedProcess removed) {
