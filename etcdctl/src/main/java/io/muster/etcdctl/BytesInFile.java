@@ -10,9 +10,11 @@ import java.nio.channels.FileChannel;
 /// A snapshot in an open file. Failures are unchecked, so that a download does not take them for the network's.
 final class BytesInFile extends OutputStream implements SnapshotFile.Bytes {
     private final FileChannel channel;
+    private final FileProgress progress;
     private long length;
 
-    BytesInFile(FileChannel channel) throws IOException {
+    BytesInFile(FileChannel channel, FileProgress progress) throws IOException {
+        this.progress = progress;
         this.channel = channel;
         this.length = channel.size();
     }
@@ -40,6 +42,7 @@ final class BytesInFile extends OutputStream implements SnapshotFile.Bytes {
             while (rest.hasRemaining()) {
                 length += channel.write(rest, length);
             }
+            progress.received(length);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -52,6 +55,7 @@ final class BytesInFile extends OutputStream implements SnapshotFile.Bytes {
 
     @Override
     public int read(long position, byte[] into, int offset, int room) {
+        progress.reading(position, length);
         try {
             return channel.read(ByteBuffer.wrap(into, offset, room), position);
         } catch (IOException e) {

@@ -74,7 +74,7 @@ final class SnapshotCommands {
         try {
             Files.deleteIfExists(part);
             try (FileChannel channel = FileChannel.open(part, Set.of(CREATE_NEW, READ, WRITE), FOR_OWNER_ALONE)) {
-                BytesInFile bytes = new BytesInFile(channel);
+                BytesInFile bytes = new BytesInFile(channel, new FileProgress(name, terminal));
                 download(cluster, bytes::emptied);
                 var _ = parse(bytes, sender(cluster), SnapshotFile::check);
                 channel.force(true);
@@ -94,7 +94,8 @@ final class SnapshotCommands {
     private record Status(SnapshotFile.Content content, long size) {}
 
     static ExitCode status(String name, String format, Terminal terminal) throws CommandFailure {
-        Status status = read(name, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
+        Status status =
+                read(name, terminal, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
         SnapshotFile.Content content = status.content();
         String hash = Integer.toHexString(content.hash());
         String revision = Long.toUnsignedString(content.image().index());
@@ -128,7 +129,7 @@ final class SnapshotCommands {
             DataDirCommands.DataDirPaths to,
             Terminal terminal)
             throws CommandFailure {
-        SnapshotFile.Content content = read(name, SnapshotFile::read);
+        SnapshotFile.Content content = read(name, terminal, SnapshotFile::read);
         try {
             NewCluster cluster =
                     NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
@@ -147,13 +148,14 @@ final class SnapshotCommands {
         }
     }
 
-    private static <T> T read(String name, Function<SnapshotFile.Bytes, T> parser) throws CommandFailure {
+    private static <T> T read(String name, Terminal terminal, Function<SnapshotFile.Bytes, T> parser)
+            throws CommandFailure {
         Path file = Path.of(name);
         try {
             refuseV3(name);
             if (Files.isRegularFile(file)) {
                 try (FileChannel channel = FileChannel.open(file)) {
-                    return parse(new BytesInFile(channel), name, parser);
+                    return parse(new BytesInFile(channel, new FileProgress(name, terminal)), name, parser);
                 } catch (UncheckedIOException e) {
                     throw e.getCause();
                 }
@@ -181,7 +183,7 @@ final class SnapshotCommands {
     }
 
     // In the original's format: decimal units, two digits.
-    private static String humanSize(long bytes) {
+    static String humanSize(long bytes) {
         if (bytes < 10) {
             return bytes + " B";
         }

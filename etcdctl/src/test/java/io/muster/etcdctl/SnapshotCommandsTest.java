@@ -16,13 +16,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +83,27 @@ class SnapshotCommandsTest {
         assertTrue(save.err().contains("is damaged or cut short"), save.err());
         assertEquals("earlier", Files.readString(file));
         assertFalse(Files.exists(root.resolve("keys.db.part")));
+    }
+
+    @Test
+    void longWorkOnAFileShowsProgress() throws IOException {
+        List<String> lines = new ArrayList<>();
+        AtomicLong seconds = new AtomicLong();
+        FileProgress progress = new FileProgress("keys.db", lines::add, () -> seconds.get() * 1_000_000_000);
+        try (FileChannel channel = FileChannel.open(
+                root.resolve("keys.db"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE)) {
+            BytesInFile bytes = new BytesInFile(channel, progress);
+            bytes.write(snapshot, 0, 1000);
+            seconds.set(10);
+            bytes.write(snapshot, 0, 1000);
+            bytes.write(snapshot, 0, 1000);
+            seconds.set(20);
+            assertEquals(1, bytes.read(1500, new byte[1], 0, 1));
+        }
+        assertEquals(List.of("keys.db: received 2.0 kB", "keys.db: reading at 1.5 kB of 3.0 kB"), lines);
     }
 
     /// @param announced the value of `Content-Length`; 0 for chunks
