@@ -3,6 +3,7 @@ package io.muster.keyspace.store;
 import io.muster.keyspace.Key;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.TreePMap;
@@ -22,6 +23,9 @@ public sealed interface Tree {
     /// The index of the write that created this node.
     long createdIndex();
 
+    /// Roughly the bytes of this node and everything below it in a snapshot, in constant time.
+    long weight();
+
     /// A node with a value.
     ///
     /// @param checksum of the value, for [TreeDigest]
@@ -29,6 +33,11 @@ public sealed interface Tree {
             implements Tree {
         public File(String value, @Nullable Instant expiration, long modifiedIndex, long createdIndex) {
             this(value, expiration, modifiedIndex, createdIndex, TreeDigest.checksum(value));
+        }
+
+        @Override
+        public long weight() {
+            return value.length();
         }
 
         File expiring(Instant when) {
@@ -45,8 +54,12 @@ public sealed interface Tree {
             @Nullable Instant expiration,
             long modifiedIndex,
             long createdIndex,
-            long sum)
+            long sum,
+            long weight)
             implements Tree {
+        // A node's indices, lengths and flags.
+        private static final int NODE_BYTES = 10;
+
         static final Directory EMPTY_ROOT = made(0, null);
 
         public Directory(
@@ -54,7 +67,19 @@ public sealed interface Tree {
                 @Nullable Instant expiration,
                 long modifiedIndex,
                 long createdIndex) {
-            this(children, expiration, modifiedIndex, createdIndex, TreeDigest.sum(children));
+            this(children, expiration, modifiedIndex, createdIndex, TreeDigest.sum(children), weigh(children));
+        }
+
+        private static long weigh(Map<String, Tree> children) {
+            long weight = 0;
+            for (Map.Entry<String, Tree> child : children.entrySet()) {
+                weight += weigh(child.getKey(), child.getValue());
+            }
+            return weight;
+        }
+
+        private static long weigh(String name, @Nullable Tree child) {
+            return child == null ? 0 : NODE_BYTES + name.length() + child.weight();
         }
 
         static Directory made(long index, @Nullable Instant expiration) {
@@ -77,17 +102,20 @@ public sealed interface Tree {
 
         Directory with(String name, Tree child) {
             int named = TreeDigest.checksum(name);
-            long changed = sumWithout(name, named) + TreeDigest.term(named, child);
-            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex, changed);
+            Tree old = children.get(name);
+            long changed = sumWithout(named, old) + TreeDigest.term(named, child);
+            long heavier = weight - weigh(name, old) + weigh(name, child);
+            return new Directory(children.plus(name, child), expiration, modifiedIndex, createdIndex, changed, heavier);
         }
 
         Directory without(String name) {
-            long changed = sumWithout(name, TreeDigest.checksum(name));
-            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex, changed);
+            Tree old = children.get(name);
+            long changed = sumWithout(TreeDigest.checksum(name), old);
+            long lighter = weight - weigh(name, old);
+            return new Directory(children.minus(name), expiration, modifiedIndex, createdIndex, changed, lighter);
         }
 
-        private long sumWithout(String name, int nameChecksum) {
-            Tree child = children.get(name);
+        private long sumWithout(int nameChecksum, @Nullable Tree child) {
             return child == null ? sum : sum - TreeDigest.term(nameChecksum, child);
         }
 
@@ -109,7 +137,7 @@ public sealed interface Tree {
         }
 
         Directory expiring(@Nullable Instant when) {
-            return new Directory(children, when, modifiedIndex, createdIndex, sum);
+            return new Directory(children, when, modifiedIndex, createdIndex, sum, weight);
         }
     }
 }

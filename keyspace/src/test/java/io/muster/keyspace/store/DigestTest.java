@@ -74,6 +74,18 @@ class DigestTest {
     }
 
     @Test
+    void weightDependsOnlyOnTheContent() {
+        Tree.Directory empty = Tree.Directory.made(1, null);
+        Tree.Directory below = empty.with("a", new Tree.File("old", null, 1, 1))
+                .with("a", new Tree.File("x".repeat(1000), null, 2, 2));
+        Tree.Directory root = empty.with("d", below).with("b", empty).without("b");
+
+        assertTrue(root.weight() > 1000 && root.weight() < 1100);
+        assertEquals(new Tree.Directory(below.children(), null, 1, 1).weight(), below.weight());
+        assertEquals(0, root.without("d").weight());
+    }
+
+    @Test
     void scanFindsChangedValuesNamesAndIndexes() {
         var file = new Tree.File("right", null, 1, 1);
         Tree.Directory parent = Tree.Directory.made(1, null).with("a", file);
@@ -86,7 +98,8 @@ class DigestTest {
 
     // Replaces the only child without updating the sum, as faulty memory does.
     private static boolean isDamaged(Tree.Directory parent, String name, Tree child) {
-        var changed = new Tree.Directory(parent.children().minus("a").plus(name, child), null, 1, 1, parent.sum());
+        var changed = new Tree.Directory(
+                parent.children().minus("a").plus(name, child), null, 1, 1, parent.sum(), parent.weight());
         return TreeDigest.isDamaged(Tree.Directory.EMPTY_ROOT.with("d", changed), () -> false);
     }
 

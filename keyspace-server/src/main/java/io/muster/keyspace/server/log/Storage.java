@@ -14,7 +14,6 @@ import org.slf4j.LoggerFactory;
 public final class Storage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
     private static final long SPARE_BYTES = 1 << 20;
-    private static final int REPLAY_BYTES = 1 << 20;
 
     private final MemberFiles files;
     private final WriteAheadLog log;
@@ -23,6 +22,9 @@ public final class Storage implements AutoCloseable {
     private final Retention retention;
     private final FreeSpace freeSpace;
     private final List<Pin> pins = new CopyOnWriteArrayList<>();
+
+    // The part of a snapshot that was written before the disk was full. The state may have doubled since the last one.
+    private volatile long unsavedBytes;
 
     private Storage(
             MemberFiles files,
@@ -165,11 +167,7 @@ public final class Storage implements AutoCloseable {
     /// Passes on all recovered entries after the snapshot, including those that stayed on the disk.
     public void replay(Consumer<LogRecord.Entry> to) throws IOException {
         Recovered all = recovered;
-        for (long next = all.snapshotIndex() + 1; next <= all.entriesAfter(); ) {
-            List<LogRecord.Entry> some = log.read(next, all.entriesAfter(), REPLAY_BYTES);
-            some.forEach(to);
-            next += some.size();
-        }
+        log.replay(all.snapshotIndex(), all.entriesAfter(), to);
         all.entries().forEach(to);
     }
 
@@ -196,6 +194,7 @@ public final class Storage implements AutoCloseable {
             content.writeTo(draft);
             return save(draft);
         } catch (OutOfSpace e) {
+            unsavedBytes = Math.max(unsavedBytes, draft.length());
             draft.discard();
             throw e;
         }
@@ -245,6 +244,7 @@ public final class Storage implements AutoCloseable {
     /// Makes a snapshot durable, then removes older snapshots and unneeded segments.
     public Snapshot save(SnapshotDraft draft) throws IOException {
         Snapshot saved = snapshots.add(draft);
+        unsavedBytes = 0;
         prune(retention, pins.stream().map(pin -> pin.index).toList());
         return saved;
     }
@@ -257,7 +257,7 @@ public final class Storage implements AutoCloseable {
     /// The free bytes that the next segment and the next snapshot need.
     public long wantedBytes() {
         long snapshot = snapshots.newest().map(Snapshot::length).orElse(0L);
-        return log.nextSegmentBytes() + snapshot + SPARE_BYTES;
+        return log.nextSegmentBytes() + Math.max(snapshot, unsavedBytes) + SPARE_BYTES;
     }
 
     /// Removes all files that are only kept for the configured retention or a pin, because the disk is short of space.

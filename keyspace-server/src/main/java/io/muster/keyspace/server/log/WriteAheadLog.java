@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class WriteAheadLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
     private static final int USUAL_BATCH = 1 << 18;
+    private static final int REPLAY_BYTES = 1 << 20;
 
     // The size of a record apart from an entry's payload, including the padding.
     private static final int ENTRY_OVERHEAD = 48;
@@ -181,6 +183,15 @@ public final class WriteAheadLog implements AutoCloseable {
     /// @throws IOException when the entries are pruned, not flushed or damaged; the log remains usable
     public List<LogRecord.Entry> read(long from, long through, int maxBytes) throws IOException {
         return new EntryReader(disk, entries, from, maxBytes).readThrough(through);
+    }
+
+    /// Passes on the committed entries from `after`, exclusive, to `through`, with few of them in memory at a time.
+    public void replay(long after, long through, Consumer<LogRecord.Entry> to) throws IOException {
+        for (long from = after + 1; from <= through; ) {
+            List<LogRecord.Entry> some = read(from, through, REPLAY_BYTES);
+            some.forEach(to);
+            from += some.size();
+        }
     }
 
     /// The first entry that [#read] finds. After a start, it follows the newest snapshot, because earlier entries

@@ -131,13 +131,26 @@ final class MemberParts {
                 meters);
         CompletableFuture<Void> started = engine.start();
         while (!scheduler.await(started, election)) {
-            LOG.info("applying the log, up to entry {} so far", engine.status().index());
+            reportRecovery();
         }
         started.join();
         engine.repeat(this::tick, TICK);
         space.start();
         memory.start();
         checks.start(election.multipliedBy(3));
+    }
+
+    private void reportRecovery() {
+        long applied = engine.status().index();
+        storage.recovered()
+                .snapshot()
+                .filter(snapshot -> applied < snapshot.meta().index())
+                .ifPresentOrElse(
+                        snapshot -> LOG.info(
+                                "loading the snapshot index={} bytes={}",
+                                snapshot.meta().index(),
+                                snapshot.length()),
+                        () -> LOG.info("applying the log, up to entry {} so far", applied));
     }
 
     /// See [MemberView#change(MemberChange)].

@@ -61,6 +61,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     private final DigestLog digests = new DigestLog();
     private @Nullable OwnHistory history;
     private @Nullable StoreImage known;
+    private long savedWeight;
 
     /// @param patienceNanos how long a client's request waits for the group
     /// @param electionNanos how long the group takes to elect a new leader
@@ -164,9 +165,8 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         List<Command> commands = batch.takeCommands();
         List<CommandOutcome> outcomes = store.apply(new Entry(batch.time(), commands));
         recordDigest(raftIndex);
-        MemoryWatch watch = memory;
-        if (watch != null) {
-            watch.applied(batch.encoded().length);
+        if (memory != null) {
+            memory.applied(batch.encoded().length);
         }
         if (commands.stream().anyMatch(Command.SetClock.class::isInstance)) {
             clock.set(store.logTime());
@@ -194,7 +194,13 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     @Override
     public SnapshotContent snapshot(long raftIndex) {
         StoreImage image = store.image();
+        savedWeight = image.root().weight();
         return out -> StoreBytes.write(image, out);
+    }
+
+    @Override
+    public long freedBytes() {
+        return isEmptied() ? 0 : savedWeight - store.root().weight();
     }
 
     /// Records the store's digest as that after the last applied entry. For the engine's thread.
@@ -236,6 +242,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         known = null;
         return () -> {
             store.restore(image);
+            savedWeight = image.root().weight();
             if (isEmptied()) {
                 departures.incrementAndGet();
             }

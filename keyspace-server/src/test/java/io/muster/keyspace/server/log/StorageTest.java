@@ -256,8 +256,10 @@ class StorageTest {
             append(storage, 1, 3);
             storage.log().flush();
             save(storage, 2);
-            faults.space.set(100_000);
-            assertThrows(OutOfSpace.class, () -> storage.save(snapshotAt(3), out -> out.write(new byte[1 << 20])));
+            faults.space.set(storage.wantedBytes() + 100_000);
+            long free = faults.space.get();
+            assertThrows(OutOfSpace.class, () -> storage.save(snapshotAt(3), out -> out.write(new byte[4 << 20])));
+            assertTrue(storage.wantedBytes() > free, "another attempt would fill the disk again");
             faults.space.set(Long.MAX_VALUE);
             append(storage, 4, 4);
             storage.log().flush();

@@ -77,6 +77,9 @@ final class CatchUpStream {
     private Place snapshotEnd = new Place(0, 0);
     private long awaited;
     private int lastPart = -1;
+
+    // The follower has all parts and asks for nothing until it has loaded them, which may take minutes.
+    private boolean loading;
     private long progressedAt;
     private long renewalAskedAt = NEVER;
     private long unreadableThrough;
@@ -109,7 +112,7 @@ final class CatchUpStream {
     /// Handles the response to a request or heartbeat.
     void responded(long number, long matched) {
         if (isFree(number)) {
-            if (matched > position) {
+            if (matched > position || loading) {
                 progressed();
             }
             position = matched;
@@ -128,6 +131,7 @@ final class CatchUpStream {
                 || part >= manifestOf(file).parts()) {
             return;
         }
+        loading = part != lastPart && part == manifestOf(file).parts() - 1;
         if (part != lastPart) {
             lastPart = part;
             progressed();
@@ -166,6 +170,7 @@ final class CatchUpStream {
         if (held != null && position >= pinnedAfter) {
             held.advance(position);
             snapshot = null;
+            loading = false;
             pinnedAfter = position;
             sendEntries();
         } else if (snapshot != null) {
@@ -228,6 +233,8 @@ final class CatchUpStream {
         pin = null;
         snapshot = null;
         pinnedAfter = 0;
+        lastPart = -1;
+        loading = false;
     }
 
     private void sendEntries() {

@@ -20,7 +20,6 @@ import java.util.function.Consumer;
 /// they are applied straight from the disk.
 final class EngineRestore {
     private static final RaftModelFactory MODELS = new GroupChangeEntry.Models();
-    private static final int REPLAY_BYTES = 1 << 20;
 
     private final Storage storage;
     private final SnapshotMeta.Group founders;
@@ -89,11 +88,7 @@ final class EngineRestore {
 
     private void replay(Consumer<LogRecord.Entry> to) {
         try {
-            for (long next = snapshotIndex + 1; next <= engineAfter; ) {
-                List<LogRecord.Entry> some = storage.log().read(next, engineAfter, REPLAY_BYTES);
-                some.forEach(to);
-                next += some.size();
-            }
+            storage.log().replay(snapshotIndex, engineAfter, to);
         } catch (IOException e) {
             throw new UnusableDataDir("cannot read the log in " + storage.log().directory() + ": " + Reason.of(e), e);
         }

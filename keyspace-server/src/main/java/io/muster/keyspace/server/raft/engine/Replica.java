@@ -28,6 +28,11 @@ public interface Replica {
     /// @param raftIndex the last applied entry
     SnapshotContent snapshot(long raftIndex);
 
+    /// Roughly the bytes by which the state has shrunk since the last [#snapshot] or [#load]; negative if it has grown.
+    default long freedBytes() {
+        return 0;
+    }
+
     /// The committed cluster version.
     int clusterVersion();
 

@@ -11,7 +11,8 @@ import org.slf4j.LoggerFactory;
 /// Decides when the state is saved as a snapshot, which lets the log on disk be truncated. For the engine's thread.
 ///
 /// A snapshot is due when the log has grown by the size of the state, so saving snapshots costs about as much as
-/// writing the log. A small state is also saved at every multiple of the snapshot count.
+/// writing the log. A small state is also saved at every multiple of the snapshot count, and a large one when it has
+/// shrunk to half, so that starts and transfers do not load deleted keys.
 ///
 /// A replica with a [durable index][Replica#durableIndex] is copied only for a member that needs its state.
 /// Otherwise its snapshots are empty: they record an index, a term and a group, once the replica has flushed that
@@ -21,6 +22,7 @@ final class SnapshotSchedule {
 
     // The share of the usual bytes between snapshots up to which a state counts as small.
     private static final int SMALL_SHARE = 32;
+    private static final long LEAST_FREED_BYTES = 1 << 20;
 
     private final EngineNode node;
     private final EngineStateMachine machine;
@@ -116,6 +118,11 @@ final class SnapshotSchedule {
         return Math.max(state, Math.min(most, most / SMALL_SHARE + 2 * state));
     }
 
+    /// Whether the state is less than half of its last snapshot.
+    boolean hasShrunk() {
+        return replica.freedBytes() > Math.max(stateBytes / 2, LEAST_FREED_BYTES);
+    }
+
     private boolean isDue(long index) {
         EngineSizes sizes = settings.sizes();
         long bytes = machine.appliedBytes() - bytesAtSnapshot;
@@ -126,7 +133,7 @@ final class SnapshotSchedule {
             return true;
         }
         return (!paced && bytes > sizes.logBytes() / 2)
-                || (bytes >= bytesUntilDue(sizes.snapshotBytes(), stateBytes) && !saver.isSaving());
+                || ((hasShrunk() || bytes >= bytesUntilDue(sizes.snapshotBytes(), stateBytes)) && !saver.isSaving());
     }
 
     private void save(SnapshotMeta meta, SnapshotContent content) {

@@ -132,6 +132,10 @@ final class StateTransfer implements AutoCloseable {
     private void saved() {
         noteStateSize();
         catchUp.snapshotSaved();
+        // Keys may have been deleted during the save. A replica that makes room for a load must not be saved.
+        if (!receiver.isInstalling() && schedule.hasShrunk()) {
+            schedule.renew();
+        }
     }
 
     private void installed() {

@@ -4,12 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.RaftMessage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -102,9 +105,7 @@ class StateTransferTest {
                         && MessageReader.decode(1, message.duplicate()) instanceof AppendEntriesRequest request
                         && !request.getLogEntries().isEmpty()
                         && requests.incrementAndGet() == 1
-                ? MessageWriter.encode(TransferMessages.probe(request.getSender(), request.getTerm(), 0, 0)
-                                .build())
-                        .position(5)
+                ? heartbeatFor(request)
                 : message;
         cluster.third().start();
         assertCatchesUp(cluster);
@@ -162,6 +163,33 @@ class StateTransferTest {
         cluster.run(Duration.ofSeconds(61));
         fill(cluster, 2 * EngineCluster.SNAPSHOT_ENTRIES);
         assertFalse(cluster.leader().snapshots().contains(pinned));
+    }
+
+    /// The last part is held back, and the follower only responds to heartbeats, as it does while it loads.
+    @Test
+    void thePinOutlastsASlowLoad() {
+        EngineCluster cluster = filled(1);
+        List<ByteBuffer> held = new ArrayList<>();
+        cluster.onTheWay = message -> {
+            if (!(MessageReader.decode(1, message.duplicate()) instanceof InstallSnapshotRequest request)) {
+                return message;
+            }
+            SnapshotChunk part = request.getSnapshotChunk();
+            if (part != null && part.getSnapshotChunkIndex() == request.getTotalSnapshotChunkCount() - 1) {
+                held.add(message);
+            }
+            return held.isEmpty() ? message : heartbeatFor(request);
+        };
+        cluster.third().start();
+        cluster.runUntil("the last part", () -> !held.isEmpty());
+        fill(cluster, KEYS);
+        cluster.run(Duration.ofSeconds(70));
+        cluster.onTheWay = message ->
+                !held.isEmpty() && MessageReader.decode(1, message.duplicate()) instanceof InstallSnapshotRequest
+                        ? held.removeFirst()
+                        : message;
+        assertCatchesUp(cluster);
+        assertEquals(1, cluster.third().replica.loads);
     }
 
     @Test
@@ -259,6 +287,12 @@ class StateTransferTest {
         cluster.runUntil("member 3", cluster.third()::hasAll);
         assertTrue(
                 cluster.leader().replica.values().equals(cluster.third().replica.values()), "the states differ");
+    }
+
+    private static ByteBuffer heartbeatFor(RaftMessage request) {
+        return MessageWriter.encode(TransferMessages.probe(request.getSender(), request.getTerm(), 0, 0)
+                        .build())
+                .position(5);
     }
 
     private static boolean isPart(ByteBuffer message) {
