@@ -45,11 +45,7 @@ final class CatchUp {
         } else {
             return message;
         }
-        long committed = node.commitIndex();
-        return TransferMessages.probe(node.self(), node.term(), committed, node.termOf(committed))
-                .setQuerySequenceNumber(query)
-                .setFlowControlSequenceNumber(++number)
-                .build();
+        return TransferMessages.heartbeat(node, query, ++number);
     }
 
     /// Call with each message, after the engine has handled it.

@@ -34,6 +34,7 @@ final class StateTransfer implements AutoCloseable {
     private final LogTrimmer trimmer;
     private final SnapshotSchedule schedule;
     private final CatchUp catchUp;
+    private final RepeatedRequests repeats;
     private final IncomingSnapshot incoming;
     private final SnapshotReceiver receiver;
 
@@ -60,6 +61,7 @@ final class StateTransfer implements AutoCloseable {
         this.schedule = new SnapshotSchedule(node, machine, store, replica, saver, settings);
         this.catchUp = new CatchUp(new CatchUpStream.Context(
                 node, store, storage, schedule, transferring, settings, scheduler::nanoTime, send));
+        this.repeats = new RepeatedRequests(node);
         this.incoming = new IncomingSnapshot(storage);
         this.receiver = new SnapshotReceiver(
                 node,
@@ -80,6 +82,7 @@ final class StateTransfer implements AutoCloseable {
             case InstallSnapshotResponse response -> catchUp.heard(response);
             case AppendEntriesRequest request when receiver.isInstalling() -> filter.takeForHeartbeat(request);
             case AppendEntriesSuccessResponse _, AppendEntriesFailureResponse _ -> {
+                repeats.heard(message);
                 filter.handle(message);
                 catchUp.heard(message);
             }
@@ -87,9 +90,9 @@ final class StateTransfer implements AutoCloseable {
         }
     }
 
-    /// See [CatchUp#instead].
+    /// See [CatchUp#instead] and [RepeatedRequests].
     RaftMessage instead(long to, RaftMessage message) {
-        return catchUp.instead(to, message);
+        return repeats.instead(to, catchUp.instead(to, message));
     }
 
     /// See [SnapshotReceiver#isInstalling].

@@ -32,6 +32,15 @@ final class TransferMessages {
                 .setLogEntries(List.of());
     }
 
+    /// A leader's heartbeat. A lagging follower rejects it with its commit index, see [CommitHint].
+    static AppendEntriesRequest heartbeat(EngineNode leader, long query, long number) {
+        long committed = leader.commitIndex();
+        return probe(leader.self(), leader.term(), committed, leader.termOf(committed))
+                .setQuerySequenceNumber(query)
+                .setFlowControlSequenceNumber(number)
+                .build();
+    }
+
     static LogEntry entry(LogRecord.Entry stored) {
         return MODELS.createLogEntryBuilder()
                 .setIndex(stored.index())

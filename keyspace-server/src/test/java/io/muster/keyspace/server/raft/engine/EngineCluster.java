@@ -34,12 +34,8 @@ final class EngineCluster {
 
     private static final List<Long> IDS = List.of(1L, 2L, 3L);
     private static final long LATENCY_NANOS = 200_000;
-    private static final EngineSettings SETTINGS = new EngineSettings(
-            Duration.ofMillis(100),
-            Duration.ofSeconds(1),
-            SNAPSHOT_ENTRIES,
-            new EngineSizes(1 << 16, 1 << 14, PART_BYTES));
 
+    private final EngineSettings settings;
     private final Timeline timeline = new Timeline();
     private final Random random = new Random(1);
     private final List<Node> nodes;
@@ -49,6 +45,11 @@ final class EngineCluster {
     UnaryOperator<ByteBuffer> onTheWay = UnaryOperator.identity();
 
     EngineCluster(Supplier<MapReplica> replicas) {
+        this(replicas, SNAPSHOT_ENTRIES, new EngineSizes(1 << 16, 1 << 14, PART_BYTES));
+    }
+
+    EngineCluster(Supplier<MapReplica> replicas, int snapshotEntries, EngineSizes sizes) {
+        settings = new EngineSettings(Duration.ofMillis(100), Duration.ofSeconds(1), snapshotEntries, sizes);
         nodes = IDS.stream().map(id -> new Node(id, replicas.get())).toList();
         nodes.get(0).start();
         nodes.get(1).start();
@@ -122,7 +123,7 @@ final class EngineCluster {
                     new SegmentSizes(4096, 1 << 14),
                     new Retention(2, 1));
             engine = new MicroRaftEngine(
-                    SETTINGS, storage, this, new AppendMeter(process::nanoTime), replica, process, line -> fail(line));
+                    settings, storage, this, new AppendMeter(process::nanoTime), replica, process, line -> fail(line));
             CompletableFuture<Void> started = engine.start();
             runUntil("the start", started::isDone);
         }

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Member 3 catches up with a state of about a hundred parts.
 class StateTransferTest {
@@ -72,6 +73,28 @@ class StateTransferTest {
         cluster.third().start();
         assertCatchesUp(cluster);
         assertTrue(cluster.third().bytesReceived < STATE_BYTES / 10, cluster.third().bytesReceived + " bytes");
+    }
+
+    /// The log is still in memory, so the engine sends it. Each request takes several heartbeat intervals.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLargeRequestIsRepeatedOnlyIfItWasLost(boolean lost) {
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2, false), 10_000, EngineSizes.ofProcess());
+        for (int round = 0; round < 5; round++) {
+            fill(cluster, KEYS);
+        }
+        AtomicInteger requests = new AtomicInteger();
+        EngineCluster.Node third = cluster.third();
+        cluster.onTheWay = message -> lost && message.remaining() > STATE_BYTES && requests.incrementAndGet() == 2
+                ? heartbeatFor(MessageReader.decode(1, message.duplicate()))
+                : message;
+        third.bytesPerSecond = 1_000_000;
+        third.start();
+        assertCatchesUp(cluster);
+        assertTrue(
+                third.bytesReceived < (lost ? 1.3 : 1.05) * cluster.follower().bytesReceived,
+                third.bytesReceived + " bytes");
+        assertEquals(0, third.replica.loads);
     }
 
     @Test
@@ -291,6 +314,7 @@ class StateTransferTest {
 
     private static ByteBuffer heartbeatFor(RaftMessage request) {
         return MessageWriter.encode(TransferMessages.probe(request.getSender(), request.getTerm(), 0, 0)
+                        .setFlowControlSequenceNumber(1)
                         .build())
                 .position(5);
     }
