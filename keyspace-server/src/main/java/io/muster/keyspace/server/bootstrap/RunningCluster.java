@@ -32,6 +32,7 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
     public static final String VERSION_HEADER = "X-Muster-Cluster-Version";
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration SECOND_PATIENCE = Duration.ofSeconds(10);
     private static final JsonFactory JSON = new JsonFactory();
     private static final Comparator<MemberInfo> BY_PEER_URLS =
             Comparator.comparing(member -> String.join(",", sorted(member)));
@@ -46,9 +47,15 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
     /// @param log called with the reason of each failure
     public static Optional<RunningCluster> ask(WebClient http, List<String> peerUrls, Consumer<String> log)
             throws InterruptedException {
+        return ask(http, peerUrls, PATIENCE, log);
+    }
+
+    private static Optional<RunningCluster> ask(
+            WebClient http, List<String> peerUrls, Duration patience, Consumer<String> log)
+            throws InterruptedException {
         for (String url : peerUrls) {
             try {
-                return Optional.of(ask(http, url));
+                return Optional.of(ask(http, url, patience));
             } catch (IOException | IllegalArgumentException e) {
                 log.accept("could not get cluster response from " + url + ": "
                         + (e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage()));
@@ -58,11 +65,11 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
     }
 
     /// Like [#ask], for decisions that a missed member would make wrong. On a busy machine, the first request of a
-    /// new process can time out although the member runs.
+    /// new process can time out although the member runs, so the second one waits longer.
     public static Optional<RunningCluster> askTwice(WebClient http, List<String> peerUrls, Consumer<String> log)
             throws InterruptedException {
         Optional<RunningCluster> first = ask(http, peerUrls, _ -> {});
-        return first.isPresent() ? first : ask(http, peerUrls, log);
+        return first.isPresent() ? first : ask(http, peerUrls, SECOND_PATIENCE, log);
     }
 
     /// The members in `wanted` with their ids in this cluster, matched by their peer URLs.
@@ -90,9 +97,10 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
         return members.stream().filter(member -> member.id() == id).findFirst();
     }
 
-    private static RunningCluster ask(WebClient http, String url) throws IOException, InterruptedException {
+    private static RunningCluster ask(WebClient http, String url, Duration patience)
+            throws IOException, InterruptedException {
         WebResponse<byte[]> answer =
-                http.send(WebRequest.get(URI.create(url + "/members")).within(PATIENCE));
+                http.send(WebRequest.get(URI.create(url + "/members")).within(patience));
         if (answer.status() != 200) {
             throw new IOException("it answered " + answer.status());
         }

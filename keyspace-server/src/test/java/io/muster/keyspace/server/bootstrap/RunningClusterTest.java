@@ -14,14 +14,21 @@ import org.junit.jupiter.api.Test;
 
 class RunningClusterTest {
     @Test
-    void aMemberThatMissesOneRequestIsFound() throws IOException {
+    void aMemberThatMissesOneRequestAndIsSlowIsFound() throws IOException {
         AtomicInteger requests = new AtomicInteger();
         HttpServer member = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         member.createContext("/members", exchange -> {
             try (exchange) {
+                boolean second = requests.incrementAndGet() == 2;
+                if (second) {
+                    // Longer than the timeout of the first request.
+                    Thread.sleep(2500);
+                }
                 exchange.getResponseHeaders().set("X-Etcd-Cluster-ID", "7");
-                exchange.sendResponseHeaders(requests.incrementAndGet() == 2 ? 200 : 503, 2);
+                exchange.sendResponseHeaders(second ? 200 : 503, 2);
                 exchange.getResponseBody().write("[]".getBytes(StandardCharsets.UTF_8));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
             }
         });
         member.start();
