@@ -23,7 +23,7 @@ public final class RestoredIndex {
 
     private static final long EPOCH_SECOND = 1_577_836_800; // 2020-01-01
     private static final String CAUSE = " by a restore at index ";
-    private static final Pattern IN_CAUSE = Pattern.compile(CAUSE + "(\\d{1,18})$");
+    private static final Pattern IN_CAUSE = Pattern.compile(CAUSE + "(\\d{1,19})$");
 
     private RestoredIndex() {}
 
@@ -59,7 +59,7 @@ public final class RestoredIndex {
     /// The index of the restore that the cause of error 401 names; 0 when it names none.
     public static long inCause(String cause) {
         Matcher index = IN_CAUSE.matcher(cause);
-        return index.find() ? Long.parseLong(index.group(1)) : 0;
+        return index.find() ? Long.parseUnsignedLong(index.group(1)) : 0;
     }
 
     static String cause(long restoredIndex) {

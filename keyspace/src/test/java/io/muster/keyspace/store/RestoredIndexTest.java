@@ -47,6 +47,11 @@ class RestoredIndexTest {
         assertEquals(51, store.cluster().restoredIndex());
     }
 
+    @Test
+    void causeNamesTheHighestIndex() {
+        assertEquals(RestoredIndex.MAX, RestoredIndex.inCause(RestoredIndex.cause(RestoredIndex.MAX)));
+    }
+
     private static StoreImage original() {
         Store store = new Store(10);
         store.apply(new Entry(SAVED, List.of(new Command.SetVersions(Map.of(1L, 2)), WRITE)));
