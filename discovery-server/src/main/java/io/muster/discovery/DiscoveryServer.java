@@ -2,7 +2,6 @@ package io.muster.discovery;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
-import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.edge.AnsweredCall;
 import io.muster.discovery.edge.CallEntrance;
@@ -79,7 +78,7 @@ public final class DiscoveryServer implements AutoCloseable {
     private final GrpcPort grpc;
     private final Javalin javalin;
 
-    private DiscoveryServer(DiscoveryConfig config, Listeners listeners, Backend backend) {
+    private DiscoveryServer(DiscoveryConfig config, Listeners listeners, Backend backend, Metrics metrics) {
         this.listeners = listeners;
         this.backend = backend;
         InstantSource clock = InstantSource.system();
@@ -89,7 +88,6 @@ public final class DiscoveryServer implements AutoCloseable {
                         config.lifetimes(), config.permissive(), backend.isShared(), clock, config.capacity()),
                 new SecureRandom());
         this.maintenance = RegistryMaintenance.start(backend, registry);
-        Metrics metrics = new Metrics();
         metrics.show("tokens", registry::tokens, config.capacity().tokens());
         metrics.show("data-bytes", registry::dataBytes, config.capacity().dataBytes());
         this.usage = PortUsage.ofPort(config.edge().port().ofClients(), metrics.meters());
@@ -136,9 +134,10 @@ public final class DiscoveryServer implements AutoCloseable {
     /// @throws StartFailure when the address or the data directory cannot be used
     static DiscoveryServer start(DiscoveryConfig config) throws StartFailure, InterruptedException {
         Listeners listeners = Listeners.prepare(config.edge());
-        Backend backend = config.backend().open(new CompositeMeterRegistry());
+        Metrics metrics = new Metrics();
+        Backend backend = config.backend().open(metrics.memberMeters());
         try {
-            return serve(config, listeners, backend);
+            return serve(config, listeners, backend, metrics);
         } catch (RuntimeException e) {
             listeners.close();
             backend.close();
@@ -146,8 +145,9 @@ public final class DiscoveryServer implements AutoCloseable {
         }
     }
 
-    private static DiscoveryServer serve(DiscoveryConfig config, Listeners listeners, Backend backend) {
-        DiscoveryServer server = new DiscoveryServer(config, listeners, backend);
+    private static DiscoveryServer serve(
+            DiscoveryConfig config, Listeners listeners, Backend backend, Metrics metrics) {
+        DiscoveryServer server = new DiscoveryServer(config, listeners, backend, metrics);
         server.javalin.start();
         String url = config.host().orElseGet(listeners::url);
         LOG.info("discovery server started with {} and host \"{}\"", backend.description(), url);

@@ -1,11 +1,14 @@
 package io.muster.discovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.server.process.StartFailure;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +113,30 @@ class GroupedServersTest {
                     3,
                     SERVICES.stream().map(service -> service.server().port()).toList());
         }
+    }
+
+    @Test
+    void metricsShowTheClusterVersionAndDivergence() throws Exception {
+        Eventually.await(
+                "the raise", () -> SERVICES.getFirst().get("/metrics").body().contains("\nmuster_cluster_version 2.0"));
+
+        String metrics = SERVICES.getFirst().get("/metrics").body();
+        assertTrue(metrics.contains("muster_diverged_members{reason=\"data\"} 0.0"), metrics);
+        assertTrue(metrics.contains("muster_diverged_members{reason=\"history\"} 0.0"), metrics);
+    }
+
+    @Test
+    void divergedServerNamesARemedyThatItHas(@TempDir Path directory) throws Exception {
+        Files.writeString(Files.createDirectory(directory.resolve("member")).resolve("condemned"), "it differs\n");
+        String cluster = "a=http://127.0.0.1:" + Ports.free() + ",b=http://127.0.0.1:" + Ports.free();
+
+        StartFailure failure = assertThrows(
+                StartFailure.class,
+                () -> LocalService.start(
+                        "--initial-cluster", cluster, "--name", "a", "--data-dir", directory.toString()));
+
+        String message = String.valueOf(failure.getMessage());
+        assertTrue(message.contains("it differs") && message.contains("Repair the embedded store"), message);
     }
 
     private static int register(LocalService service, String path, String id, String name, int host) throws Exception {

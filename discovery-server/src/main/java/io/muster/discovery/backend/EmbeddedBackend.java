@@ -18,6 +18,7 @@ import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.raft.CheckSettings;
+import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberSettings;
 import io.muster.keyspace.server.raft.RaftSettings;
@@ -50,6 +51,10 @@ final class EmbeddedBackend implements Backend {
 
     // Each event holds a value and the one before it, which may be reports. Older events are found in the tree.
     private static final int WATCH_HISTORY = 200;
+
+    // The member's own remedies are those of etcd.
+    private static final String ADVICE = "A discovery server has no member commands and no --force-new-cluster; to"
+            + " replace it or to recover its tokens, see \"Repair the embedded store\" in docs/discovery.md";
 
     private static final Duration START_LIMIT = Duration.ofSeconds(15);
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
@@ -143,8 +148,11 @@ final class EmbeddedBackend implements Backend {
                             port,
                             false,
                             InstantSource.system()),
+                    Machine.advising(ADVICE),
                     meters);
-        } catch (UnusableDataDir | ListenFailure e) {
+        } catch (UnusableDataDir e) {
+            throw new StartFailure(e.getMessage() + (founders.size() > 1 ? ". " + ADVICE : ""), e);
+        } catch (ListenFailure e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
     }

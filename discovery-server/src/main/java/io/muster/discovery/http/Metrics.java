@@ -4,6 +4,7 @@ import io.javalin.http.Context;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -24,6 +25,12 @@ public final class Metrics {
 
     // Limits of a member's port that this port does not have.
     private static final Set<String> FOREIGN = Set.of("watches", "pending-writes", "request-bytes");
+
+    private static final Set<String> OF_MEMBER = Set.of(
+            "muster_cluster_version",
+            "muster_cluster_version_supported",
+            "muster_data_confirmed_index",
+            "muster_diverged_members");
 
     private final PrometheusMeterRegistry meters = registry();
     private final ScrapeMetrics scrapes = new ScrapeMetrics(meters);
@@ -64,6 +71,13 @@ public final class Metrics {
     /// The registry behind `/metrics`, to which other classes add meters.
     public MeterRegistry meters() {
         return meters;
+    }
+
+    /// The registry for an embedded member. It passes on only the cluster version and the results of the data checks.
+    public MeterRegistry memberMeters() {
+        CompositeMeterRegistry member = new CompositeMeterRegistry();
+        member.config().meterFilter(MeterFilter.denyUnless(id -> OF_MEMBER.contains(id.getName())));
+        return member.add(meters);
     }
 
     /// Answers with all metrics as text.

@@ -36,4 +36,17 @@ public record Machine(
             Heap.ofProcess(),
             PeerNetwork.SOCKETS,
             Halt.process());
+
+    /// This process's machine, with a sentence added to the last line of a halt.
+    public static Machine advising(String advice) {
+        return new Machine(
+                REAL.scheduler,
+                REAL.files,
+                REAL.disk,
+                REAL.segments,
+                REAL.sizes,
+                REAL.heap,
+                REAL.network,
+                line -> REAL.halt.halt(line + ". " + advice));
+    }
 }
