@@ -55,6 +55,9 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
         for (MemberInfo member : members) {
             healthy |= check(member, divergences);
         }
+        if (members.stream().allMatch(member -> member.clientUrls().isEmpty())) {
+            divergenceAtEndpoint().ifPresent(divergences::add);
+        }
         Palette palette = terminal.palette();
         for (String divergence : divergences) {
             terminal.printLine("divergence: " + divergence.replaceAll("\\p{Cc}", " "));
@@ -65,6 +68,16 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
         }
         terminal.printLine(healthy ? palette.good("cluster is healthy") : palette.bad("cluster is unhealthy"));
         return healthy;
+    }
+
+    // Members that were restored from different files have no quorum to publish their URLs.
+    private Optional<String> divergenceAtEndpoint() throws CommandFailure {
+        try {
+            return HealthJson.divergence(cluster.askOne(cluster.preferred(), HttpRequest.get("/health"))
+                    .body());
+        } catch (IOException | MalformedBytesException e) {
+            return Optional.empty();
+        }
     }
 
     private boolean check(MemberInfo member, Set<String> divergences) throws CommandFailure {
@@ -90,7 +103,7 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
             HttpResponse reply = cluster.askOne(Endpoint.parse(url), HttpRequest.get("/health"));
             HealthJson.divergence(reply.body()).ifPresent(divergences::add);
             return Optional.of(HealthJson.read(reply.body()));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
             terminal.printLine("failed to check the health of member %s on %s: Get %s/health: %s"
                     .formatted(member.hexId(), url, url, e.getMessage()));
             return Optional.empty();

@@ -140,6 +140,28 @@ class MemberCommandsTest {
     }
 
     @Test
+    void divergenceIsShownBeforeAnyMemberHasPublishedItself() {
+        member.answer(
+                "GET /v2/members",
+                200,
+                "{\"members\":[{\"id\":\"a\",\"name\":\"\",\"peerURLs\":[\"http://p:1\"],\"clientURLs\":[]}]}");
+        member.answer("GET /health", 503, "{\"health\":\"false\",\"divergence\":\"member b2 differs\"}");
+        assertEquals(new CommandLine(5, """
+                member a is unreachable: no available published client urls
+                divergence: member b2 differs
+                cluster is unhealthy
+                """, ""), etcdctl("cluster-health"));
+    }
+
+    @Test
+    void errorPageOfAProxyCountsAsUnreachable() {
+        member.answer("GET /health", 502, "<html>Bad Gateway</html>");
+        CommandLine health = etcdctl("cluster-health");
+        assertEquals(5, health.exitCode());
+        assertTrue(health.out().contains("member beef is unreachable"), health::out);
+    }
+
+    @Test
     void credentialsGoWithEveryRequestAndAreNeverShown() {
         CommandLine get = CommandLine.run(
                 Map.of(), "", List.of("--endpoints", member.url(), "--debug", "-u", "me:secret", "set", "/a", "1"));

@@ -61,6 +61,11 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         return urls.toString();
     }
 
+    /// The endpoint that responded last.
+    public Endpoint preferred() {
+        return failover.preferred();
+    }
+
     /// Uses the endpoints that a member reported. The member that has just answered stays the first choice if it
     /// is among them.
     public void replaceEndpoints(List<Endpoint> learned) {
