@@ -97,7 +97,7 @@ final class HistoryWatch {
     private void compare() {
         own.refresh();
         for (Peer peer : peers.values()) {
-            if (own.hasBegun(peer.claim().history()) || (own.claim().mayJoin(peer.claim()) && prefers(peer.claim()))) {
+            if (own.hasBegun(peer.claim().history()) || (own.mayJoin(peer.claim()) && prefers(peer.claim()))) {
                 own.join(peer.claim(), peer.witnessed());
             }
         }
@@ -119,16 +119,16 @@ final class HistoryWatch {
         links.exclude(conflicting);
     }
 
-    // An unused member changes its mind only for a history with more connected members, so that it does not
-    // alternate between two, and follows the one that can have a quorum. A leader may be about to commit the first
-    // batch of its own history; if it cannot, it steps down.
     private boolean prefers(HistoryClaim other) {
-        History expected = own.claim().history();
-        return expected.hasId()
-                ? holders(other.history()).size() > holders(expected).size()
-                : expected.isInherited()
-                        || !other.history().hasId()
-                        || engine.status().role() != MemberRole.LEADER;
+        HistoryClaim self = own.claim();
+        if (self.history().hasId()) {
+            // So it does not alternate between two histories, and follows the one that can have a quorum.
+            return holders(other.history()).size() > holders(self.history()).size();
+        }
+        // Its leader may be about to commit the first batch of another history. If it cannot, it steps down.
+        long leader = engine.status().leaderId();
+        boolean begins = !self.unused() && !self.history().isInherited() && leader != 0;
+        return !begins || leader == other.member() || !other.history().hasId();
     }
 
     private List<HistoryClaim> holders(History history) {

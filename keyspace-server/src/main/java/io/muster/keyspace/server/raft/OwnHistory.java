@@ -159,6 +159,14 @@ final class OwnHistory {
         return !history.hasId() && other.index() > 0 && hasFirstBatch(other);
     }
 
+    /// See [HistoryClaim#mayJoin]. A member that only expects its history has applied nothing either.
+    boolean mayJoin(HistoryClaim other) {
+        History theirs = other.history();
+        boolean onlyExpects = history.index() > 0 && !holds && !receivesSnapshot;
+        boolean sameOrigin = theirs.origin() == history.origin() && theirs.index() > 0;
+        return claim.mayJoin(other) || (onlyExpects && sameOrigin && other.holds() && theirs.id() != history.id());
+    }
+
     /// Takes over the history of another member.
     ///
     /// @param witnessed whether the two were already linked when that history got its ID
