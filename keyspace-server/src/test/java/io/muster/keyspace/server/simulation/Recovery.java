@@ -84,8 +84,11 @@ final class Recovery {
     private Optional<SimulatedHistory> survivor() {
         return world.histories().all().reversed().stream()
                 .filter(history -> history.keepsQuorum() && (history.isEstablished() || isAwaited(history)))
-                // A forced start does not bring back a member that was removed.
+                // A forced start does not bring back a member that was removed, and then removes no others.
                 .filter(history -> !history.voters().stream().allMatch(history::isRemoved))
+                .filter(history -> world.founders().stream()
+                        .allMatch(
+                                id -> history.isRemoved(id) || history.voters().contains(id)))
                 .findFirst();
     }
 
