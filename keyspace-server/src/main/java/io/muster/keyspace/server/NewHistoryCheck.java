@@ -10,6 +10,12 @@ import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.webclient.WebClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,20 +70,30 @@ final class NewHistoryCheck {
         }
     }
 
-    // A member that has lost its disk responds too, but knows of no started member.
+    // All are asked at once, because each silent member takes the whole timeout.
     private static List<Peer> running(MemberIdentity identity, ClientTls tls) throws InterruptedException {
-        List<Peer> running = new ArrayList<>();
-        try (WebClient http = BootstrapHttp.toPeers(tls)) {
-            for (MemberInfo member : identity.members()) {
-                if (member.id() != identity.memberId()) {
-                    RunningCluster.askTwice(http, member.peerUrls(), LOG::info)
-                            .filter(cluster -> cluster.clusterId() == identity.clusterId())
-                            .filter(cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted))
-                            .ifPresent(cluster -> running.add(new Peer(member.peerUrls(), cluster)));
-                }
+        try (WebClient http = BootstrapHttp.toPeers(tls);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Callable<Optional<Peer>>> requests = identity.members().stream()
+                    .filter(member -> member.id() != identity.memberId())
+                    .<Callable<Optional<Peer>>>map(member -> () -> ask(http, member, identity.clusterId()))
+                    .toList();
+            List<Peer> running = new ArrayList<>();
+            for (Future<Optional<Peer>> response : threads.invokeAll(requests)) {
+                response.get().ifPresent(running::add);
             }
+            return running;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("cannot ask the other members", e);
         }
-        return running;
+    }
+
+    // A member that has lost its disk responds too, but knows of no started member.
+    private static Optional<Peer> ask(WebClient http, MemberInfo member, long clusterId) throws InterruptedException {
+        return RunningCluster.askTwice(http, member.peerUrls(), LOG::info)
+                .filter(cluster -> cluster.clusterId() == clusterId)
+                .filter(cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted))
+                .map(cluster -> new Peer(member.peerUrls(), cluster));
     }
 
     private static String describe(List<Peer> peers) {

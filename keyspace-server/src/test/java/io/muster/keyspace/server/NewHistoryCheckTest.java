@@ -4,16 +4,28 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.net.httpserver.HttpServer;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.log.Directories;
+import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,6 +65,45 @@ class NewHistoryCheckTest {
             servers.start(one, initial, FORCE);
             awaitWrite(servers, one);
             assertEquals(1, servers.members(one).size());
+        }
+    }
+
+    @Test
+    void membersAreAskedAtOnce() throws Exception {
+        // Neither responds before both were asked.
+        CountDownLatch asked = new CountDownLatch(2);
+        HttpServer peers = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        List<MemberInfo> members = new ArrayList<>();
+        for (int id = 1; id <= 3; id++) {
+            String url = "http://127.0.0.1:" + peers.getAddress().getPort() + "/" + id;
+            members.add(new MemberInfo(id, "m" + id, List.of(url), List.of()));
+        }
+        Set<String> paths = ConcurrentHashMap.newKeySet();
+        peers.setExecutor(Thread::startVirtualThread);
+        peers.createContext("/", exchange -> {
+            try (exchange) {
+                if (paths.add(exchange.getRequestURI().getPath())) {
+                    asked.countDown();
+                }
+                asked.await();
+                byte[] body = "[{\"id\":1,\"name\":\"m1\",\"peerURLs\":[]}]".getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().set("X-Etcd-Cluster-ID", "7");
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        peers.start();
+        try {
+            MemberIdentity identity = new MemberIdentity(7, 1, members);
+            ClientTls tls = ClientTls.of(new TlsFiles(null, null, List.of()));
+            String message =
+                    String.valueOf(assertThrows(StartFailure.class, () -> NewHistoryCheck.ofForcedStart(identity, tls))
+                            .getMessage());
+            assertTrue(message.contains("/2") && message.contains("/3"), message);
+        } finally {
+            peers.stop(0);
         }
     }
 
