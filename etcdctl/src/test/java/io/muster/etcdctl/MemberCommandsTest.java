@@ -154,6 +154,12 @@ class MemberCommandsTest {
     }
 
     @Test
+    void emptyDivergenceIsNone() {
+        member.answer("GET /health", 200, "{\"health\":\"true\",\"divergence\":null}");
+        assertEquals(0, etcdctl("cluster-health").exitCode());
+    }
+
+    @Test
     void errorPageOfAProxyCountsAsUnreachable() {
         member.answer("GET /health", 502, "<html>Bad Gateway</html>");
         CommandLine health = etcdctl("cluster-health");

@@ -6,6 +6,18 @@ import java.util.Optional;
 public final class HealthJson {
     private HealthJson() {}
 
+    /// A body that reports a problem. Empty texts are omitted.
+    public static byte[] write(boolean healthy, String reason, String divergence) {
+        JsonWriter json = new JsonWriter().open().member("health", Boolean.toString(healthy));
+        if (!reason.isEmpty()) {
+            json.member("reason", reason);
+        }
+        if (!divergence.isEmpty()) {
+            json.member("divergence", divergence);
+        }
+        return json.close().toByteArray();
+    }
+
     /// Whether the member reports that it is healthy. Some versions use a string, some a boolean.
     ///
     /// @throws MalformedBytesException when the body does not report it
@@ -19,6 +31,6 @@ public final class HealthJson {
     ///
     /// @throws MalformedBytesException when the body is not a JSON object
     public static Optional<String> divergence(byte[] body) {
-        return Json.stringMember("health", body, "divergence");
+        return Json.stringMember("health", body, "divergence").filter(text -> !text.isEmpty());
     }
 }

@@ -5,6 +5,7 @@ import io.muster.admission.Audience;
 import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
+import io.muster.keyspace.wire.HealthJson;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -57,12 +58,10 @@ final class StatusApi {
                 : inDoubt ? "ALARM CORRUPT" : member.disk().trouble();
         boolean healthy = agreed && hang.isEmpty() && !inDoubt && member.disk().refusal() == null;
         if (!reason.isEmpty() || !diverged.isEmpty()) {
-            Map<String, String> health = new LinkedHashMap<>();
-            health.put("health", Boolean.toString(healthy));
-            health.put("reason", reason);
-            health.put("divergence", diverged);
-            health.values().removeIf(String::isEmpty);
-            context.status(healthy ? 200 : 503).json(health);
+            // The first use of Context#json loads so many classes that a busy member misses etcdctl's timeout.
+            context.status(healthy ? 200 : 503)
+                    .contentType(Routes.JSON)
+                    .result(HealthJson.write(healthy, reason, diverged));
         } else if (healthy) {
             Routes.text(context, 200, dialect.healthy());
         } else {
