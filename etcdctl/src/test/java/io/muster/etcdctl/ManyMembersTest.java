@@ -112,6 +112,20 @@ class ManyMembersTest {
     }
 
     @Test
+    void numbersThatOverflowAreRefused() throws IOException {
+        String body = "{\"action\":\"get\",\"node\":{\"key\":\"/a\",\"value\":\"1\"}}";
+        for (String head : List.of(
+                "HTTP/1.1 4294967496 OK\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nContent-Length: 18446744073709551615\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\nffffffffffffffff\r\n")) {
+            try (var server = new RudeServer(head + body)) {
+                CommandLine get = etcdctl(server.url(), "--no-sync", "get", "/a");
+                assertTrue(get.err().contains("is too large"), get::toString);
+            }
+        }
+    }
+
+    @Test
     void membersAreLearnedFromAnyOfThem() {
         member.answer("GET /v2/members", 200, """
                 {"members":[{"id":"1","name":"gone","peerURLs":[],"clientURLs":["%s"]},

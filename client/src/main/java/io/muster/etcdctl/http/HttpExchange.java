@@ -70,7 +70,7 @@ public final class HttpExchange implements AutoCloseable {
         if (words.length < 2 || !words[0].startsWith("HTTP/1.")) {
             throw new IOException("malformed HTTP response \"" + line + "\"");
         }
-        return (int) number(words[1], 10);
+        return (int) number(words[1], 10, 999);
     }
 
     private Map<String, String> readHeaders() throws IOException {
@@ -143,8 +143,16 @@ public final class HttpExchange implements AutoCloseable {
     }
 
     private static long number(String text, int radix) throws IOException {
+        return number(text, radix, Long.MAX_VALUE);
+    }
+
+    private static long number(String text, int radix, long max) throws IOException {
         try {
-            return Long.parseUnsignedLong(text, radix);
+            long number = Long.parseUnsignedLong(text, radix);
+            if (Long.compareUnsigned(number, max) > 0) {
+                throw new IOException("malformed HTTP response: " + text + " is too large");
+            }
+            return number;
         } catch (NumberFormatException e) {
             throw new IOException("malformed HTTP response: \"" + text + "\" is no number", e);
         }
