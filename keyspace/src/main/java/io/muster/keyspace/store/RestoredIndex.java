@@ -43,9 +43,10 @@ public final class RestoredIndex {
     ///
     /// @throws IllegalArgumentException when the amount is out of range
     public static StoreImage bump(StoreImage image, long amount) {
-        if (amount < 0 || amount > MAX - image.index()) {
+        long room = Math.max(0, MAX - image.index());
+        if (amount < 0 || amount > room) {
             throw new IllegalArgumentException(
-                    "cannot increase the index by " + amount + "; use a number from 0 to " + (MAX - image.index()));
+                    "cannot increase the index by " + amount + "; use a number from 0 to " + room);
         }
         if (amount == 0) {
             return image;
@@ -67,8 +68,10 @@ public final class RestoredIndex {
     }
 
     static long after(long index, Instant now) {
-        long seconds = seconds(now);
-        return seconds < 0 ? index + FIXED_BUMP : Math.max(index + PER_SECOND, seconds * PER_SECOND);
+        long byTime = seconds(now) * PER_SECOND;
+        // The clock is not set, or an earlier bump went far beyond it. So the time does not cover the lost writes.
+        boolean unusable = byTime < 0 || byTime < index - FIXED_BUMP;
+        return unusable ? index + FIXED_BUMP : Math.max(index + PER_SECOND, byTime);
     }
 
     // Data of cluster version 1 must remain readable by builds that know no other.

@@ -40,6 +40,18 @@ class RestoredIndexTest {
     }
 
     @Test
+    void indexFromAClockThatWasAheadGivesTheFixedBump() {
+        long ahead = RestoredIndex.after(7, SAVED.plusSeconds(86_400));
+        assertEquals(ahead + RestoredIndex.FIXED_BUMP, RestoredIndex.after(ahead, SAVED));
+    }
+
+    @Test
+    void indexAboveTheMaximumCanBeKept() {
+        StoreImage image = restored(RestoredIndex.bump(original(), RestoredIndex.MAX - 1), SAVED);
+        assertEquals(image.index(), RestoredIndex.bump(image, 0).index());
+    }
+
+    @Test
     void explicitBumpIsExactAndRecorded() {
         Store store = load(RestoredIndex.bump(original(), 50));
         store.apply(new Entry(SAVED, List.of(WRITE)));
