@@ -237,7 +237,10 @@ public final class DataDir implements MemberFiles {
             return Files.exists(file) ? Optional.of(History.parse(Files.readString(file))) : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             throw new UnusableDataDir(
-                    "cannot read " + Reason.of(file, e) + "; remove the member from the cluster and add it again", e);
+                    "cannot read " + Reason.of(file, e)
+                            + "; if the other members have a quorum, remove this member and add it"
+                            + " again with an empty data directory; otherwise, run etcdctl backup on this directory and start from the result",
+                    e);
         }
     }
 

@@ -57,6 +57,16 @@ class DataDirTest {
     }
 
     @Test
+    void aDamagedHistoryIsRefusedWithARemedyThatKeepsTheData() throws IOException {
+        try (DataDir dataDir = DataDir.open(root, null, OURS)) {
+            Files.writeString(root.resolve("member/history"), "format=1\norig");
+            String message = String.valueOf(
+                    assertThrows(UnusableDataDir.class, dataDir::history).getMessage());
+            assertTrue(message.contains("is damaged") && message.contains("etcdctl backup"), message);
+        }
+    }
+
+    @Test
     void aDirectoryInUseIsRefused() {
         try (DataDir held = DataDir.open(root, null, OURS)) {
             assertEquals(OURS, held.identity());
