@@ -28,6 +28,8 @@ record Hello(int format, long clusterId, long from, long to, List<String> peerUr
     static final int FIXED_SIZE = 36;
 
     private static final int URLS_MAX = 1 << 13;
+    private static final String OTHER_CLUSTER = "belongs to cluster ";
+    private static final String OTHER_MEMBER = "looks for member ";
 
     Hello {
         peerUrls = List.copyOf(peerUrls);
@@ -82,17 +84,22 @@ record Hello(int format, long clusterId, long from, long to, List<String> peerUr
                 text.isEmpty() ? List.of() : List.of(text.split(","))));
     }
 
+    /// Whether a reason of [#objection] says that the hello has reached another member than it was meant for.
+    static boolean isMisdirected(String reason) {
+        return reason.startsWith(OTHER_CLUSTER) || reason.startsWith(OTHER_MEMBER);
+    }
+
     /// The reason why the member `self` of `cluster` must refuse the hello; empty when there is none.
     String objection(long cluster, long self) {
         if (format != FORMAT) {
             return "speaks link format " + format + ", member " + Long.toHexString(self) + " speaks " + FORMAT;
         }
         if (clusterId != cluster) {
-            return "belongs to cluster " + Long.toHexString(clusterId) + ", member " + Long.toHexString(self)
+            return OTHER_CLUSTER + Long.toHexString(clusterId) + ", member " + Long.toHexString(self)
                     + " belongs to cluster " + Long.toHexString(cluster);
         }
         if (to != self) {
-            return "looks for member " + Long.toHexString(to) + ", this is member " + Long.toHexString(self);
+            return OTHER_MEMBER + Long.toHexString(to) + ", this is member " + Long.toHexString(self);
         }
         return "";
     }

@@ -19,7 +19,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.IntConsumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -32,13 +32,13 @@ final class LinkDialer {
     private static final long HELLO_TIMEOUT_MILLIS = 5000;
 
     private final Supplier<Hello> hello;
-    private final IntConsumer verdicts;
+    private final ObjIntConsumer<String> verdicts;
     private final @Nullable ClientTls tls;
 
     /// @param hello this member's hello, requested for each connection
-    /// @param verdicts called with the other side's response, see [Hello]
+    /// @param verdicts called with the other side's reason, which may be empty, and verdict, see [Hello]
     /// @param tls for `https` URLs; null when there are none
-    LinkDialer(Supplier<Hello> hello, IntConsumer verdicts, @Nullable ClientTls tls) {
+    LinkDialer(Supplier<Hello> hello, ObjIntConsumer<String> verdicts, @Nullable ClientTls tls) {
         this.hello = hello;
         this.verdicts = verdicts;
         this.tls = tls;
@@ -123,12 +123,13 @@ final class LinkDialer {
                 wire.write(bytes);
             } while ((bytes.hasRemaining() || !wire.isSent()) && patience.waits(!wire.awaitsAnswer()));
             int verdict = read(wire, 1, patience).get();
-            verdicts.accept(verdict);
+            int length = verdict == Hello.WELCOME
+                    ? 0
+                    : Short.toUnsignedInt(read(wire, 2, patience).getShort());
+            String reason =
+                    StandardCharsets.UTF_8.decode(read(wire, length, patience)).toString();
+            verdicts.accept(reason, verdict);
             if (verdict != Hello.WELCOME) {
-                int length = Short.toUnsignedInt(read(wire, 2, patience).getShort());
-                String reason = StandardCharsets.UTF_8
-                        .decode(read(wire, length, patience))
-                        .toString();
                 throw new IOException("it refused: this member " + reason);
             }
         }

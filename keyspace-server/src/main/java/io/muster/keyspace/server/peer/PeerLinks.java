@@ -26,6 +26,12 @@ public interface PeerLinks extends AutoCloseable {
     /// without a connection, and for builds older than cluster version 1.
     int versionOf(long member);
 
+    /// Whether the last process that responded at the member's peer URL had another cluster ID or member ID, or
+    /// had removed this member.
+    default boolean isDisplaced(long member) {
+        return false;
+    }
+
     @Override
     void close();
 }

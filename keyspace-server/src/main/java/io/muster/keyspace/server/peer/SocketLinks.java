@@ -33,6 +33,7 @@ public final class SocketLinks implements PeerLinks {
     private final @Nullable PeerListener listener;
     private final Map<Long, OutboundLink> links = new ConcurrentHashMap<>();
     private final Map<Long, List<String>> toldUrls = new ConcurrentHashMap<>();
+    private final Set<Long> displaced = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     /// See [PeerNetwork#connect].
@@ -84,6 +85,11 @@ public final class SocketLinks implements PeerLinks {
     public int versionOf(long member) {
         OutboundLink link = links.get(member);
         return link == null ? 0 : link.version();
+    }
+
+    @Override
+    public boolean isDisplaced(long member) {
+        return displaced.contains(member);
     }
 
     @Override
@@ -187,6 +193,7 @@ public final class SocketLinks implements PeerLinks {
             link.close();
             traffic.leave(id);
         }
+        displaced.remove(id);
         acceptor.close(id);
     }
 
@@ -194,7 +201,7 @@ public final class SocketLinks implements PeerLinks {
         try {
             LinkDialer dialler = new LinkDialer(
                     () -> hello(id),
-                    verdict -> removal.received(id, verdict),
+                    (reason, verdict) -> responded(id, verdict, reason),
                     settings.port().calling());
             return new OutboundLink(
                     id,
@@ -206,6 +213,15 @@ public final class SocketLinks implements PeerLinks {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
         }
+    }
+
+    private void responded(long id, int verdict, String reason) {
+        if (verdict == Hello.GONE || Hello.isMisdirected(reason)) {
+            displaced.add(id);
+        } else {
+            displaced.remove(id);
+        }
+        removal.received(id, verdict);
     }
 
     private Hello hello(long to) {

@@ -79,9 +79,18 @@ final class HistoryWatch {
         own.inheritUnlessIdentified();
     }
 
-    /// The members whose last claim was of another history, connected or not. May be called from any thread.
+    /// The members whose last claim was of another history, connected or not, and those in whose place a process
+    /// with other IDs has responded. May be called from any thread.
     Set<Long> strangers() {
-        return foreign;
+        Set<Long> strangers = new HashSet<>(foreign);
+        // A follower may not have applied the replacement of a member yet.
+        if (engine.status().role() == MemberRole.LEADER) {
+            engine.group().members().stream()
+                    .filter(id ->
+                            links.isDisplaced(id) && !store.members().removed().contains(id))
+                    .forEach(strangers::add);
+        }
+        return strangers;
     }
 
     /// Call often, once the engine has started.

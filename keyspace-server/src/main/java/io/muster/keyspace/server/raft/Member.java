@@ -21,8 +21,10 @@ import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.server.raft.engine.RaftProgress;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
 import io.muster.keyspace.store.Counts;
+import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -80,7 +82,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public Keyspace keyspace() {
-        return parts.keyspace;
+        return parts.clients;
     }
 
     @Override
@@ -105,7 +107,8 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
-        return parts.keyspace.propose(new Command.ChangeAccess(change));
+        return parts.clients.onceCaughtUp(
+                () -> parts.keyspace.propose(new Command.ChangeAccess(change)), failure -> failure);
     }
 
     @Override
@@ -145,7 +148,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public Survey survey() {
-        return parts.keyspace.survey();
+        return parts.clients.isPartial() ? new Store(1).survey(Instant.EPOCH) : parts.keyspace.survey();
     }
 
     @Override
@@ -178,6 +181,10 @@ public final class Member implements MemberView, AutoCloseable {
 
     int versionOf(long member) {
         return parts.links.versionOf(member);
+    }
+
+    MemberParts parts() {
+        return parts;
     }
 
     MicroRaftEngine engine() {

@@ -20,6 +20,7 @@ final class MemberLinks implements Outbox {
     private final IntSupplier clusterVersion;
     private volatile @Nullable PeerLinks links;
     private volatile Set<Long> excluded = Set.of();
+    private volatile boolean muted;
 
     MemberLinks(IntSupplier clusterVersion) {
         this.clusterVersion = clusterVersion;
@@ -42,6 +43,17 @@ final class MemberLinks implements Outbox {
         excluded = members;
     }
 
+    /// Drops all further frames, so that this member counts for no quorum.
+    void mute() {
+        muted = true;
+    }
+
+    /// See [PeerLinks#isDisplaced].
+    boolean isDisplaced(long member) {
+        PeerLinks open = links;
+        return open != null && open.isDisplaced(member);
+    }
+
     /// Whether there is a connection, even to a member that counts as disconnected.
     boolean isUp(long member) {
         PeerLinks open = links;
@@ -58,7 +70,7 @@ final class MemberLinks implements Outbox {
     @Override
     public boolean send(long to, ByteBuffer frame) {
         PeerLinks open = links;
-        return open != null && isAdmitted(to) && open.send(to, frame);
+        return open != null && !muted && isAdmitted(to) && open.send(to, frame);
     }
 
     @Override

@@ -37,6 +37,7 @@ final class MemberParts {
     final AppendMeter appends;
     final ReplicatedKeyspace keyspace;
     final MicroRaftEngine engine;
+    final ClientKeyspace clients;
     private final DiskSpaceWatch space;
     private final MemoryWatch memory;
     final DataChecks checks;
@@ -70,6 +71,7 @@ final class MemberParts {
         EngineSettings engineSettings =
                 new EngineSettings(this.settings.heartbeat(), election, this.settings.snapshotCount(), machine.sizes());
         this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, keyspace, scheduler, machine.halt());
+        this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
         this.space = new DiskSpaceWatch(
                 self,
                 storage,
@@ -106,10 +108,12 @@ final class MemberParts {
                 this.settings.maxClusterVersion(),
                 store,
                 engine::group,
-                keyspace,
+                clients,
                 () -> engine.status().leaderId(),
                 this::change,
                 this::ownFigures);
+        // Members that a forced start has left behind could still commit writes until they have stopped.
+        var _ = known.gone().thenRun(links::mute);
         this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
         this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
         versionGuard.bindTo(meters);
@@ -155,6 +159,10 @@ final class MemberParts {
 
     /// See [MemberView#change(MemberChange)].
     CompletableFuture<CommandOutcome> change(MemberChange change) {
+        return clients.onceCaughtUp(() -> propose(change), failure -> failure);
+    }
+
+    CompletableFuture<CommandOutcome> propose(MemberChange change) {
         CompletableFuture<CommandOutcome> decision =
                 keyspace.propose(new Command.ChangeMembers(change, known.born(), settings.strictReconfigCheck()));
         if (change instanceof MemberChange.Remove remove

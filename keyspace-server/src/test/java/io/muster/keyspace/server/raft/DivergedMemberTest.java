@@ -12,7 +12,6 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.engine.Operation;
-import io.muster.keyspace.server.raft.engine.Replica;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -78,8 +77,9 @@ class DivergedMemberTest {
 
             Member member = cluster.member(2);
             var stray = Operation.Batch.of(0, 0, List.of(new Command.Set(Key.of("/stray"), false, "", null, false)));
-            member.engine().execute(() -> ((Replica) member.keyspace())
-                    .apply(stray, member.status().index()));
+            member.engine()
+                    .execute(() ->
+                            member.parts().keyspace.apply(stray, member.status().index()));
 
             eventually("both reports", () -> {
                 write(cluster, 1, 5);

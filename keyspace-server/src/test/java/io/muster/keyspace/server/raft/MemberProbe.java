@@ -1,10 +1,14 @@
 package io.muster.keyspace.server.raft;
 
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.store.StoreImage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
 
 /// A look into members, for simulations.
 public final class MemberProbe {
@@ -12,6 +16,16 @@ public final class MemberProbe {
 
     public static LogProbe logOf(Member member) {
         return new LogProbe(member.engine());
+    }
+
+    /// The keyspace without the wait for current permissions, which would hide defects of a starting member.
+    public static Keyspace keyspaceOf(Member member) {
+        return member.parts().keyspace;
+    }
+
+    /// Changes the members without that wait.
+    public static CompletableFuture<CommandOutcome> change(Member member, MemberChange change) {
+        return member.parts().propose(change);
     }
 
     /// Reads the content of a snapshot.

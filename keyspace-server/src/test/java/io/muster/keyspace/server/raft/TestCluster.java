@@ -220,6 +220,15 @@ public final class TestCluster implements AutoCloseable {
 
     public void startMember(long id) {
         isolated.remove(id);
+        launch(id);
+    }
+
+    void startIsolated(long id) {
+        isolated.add(id);
+        launch(id);
+    }
+
+    private void launch(long id) {
         running.put(id, Member.start(settings(id), machine(id), new CompositeMeterRegistry()));
     }
 

@@ -13,6 +13,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.fixture.StoreImages;
 import io.muster.keyspace.server.log.SnapshotContent;
+import io.muster.keyspace.server.raft.MemberProbe;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import java.io.ByteArrayOutputStream;
@@ -71,7 +72,7 @@ final class Clients {
     void write(SimulatedMember at, KeyCommand command, long goes) {
         world.tell("member " + at.id() + " is asked: " + command);
         lifetimes.put(valueOf(command), TimeUnit.MILLISECONDS.toNanos(goes));
-        await(at, at.member().keyspace().submit(command), (outcome, answer) -> {
+        await(at, MemberProbe.keyspaceOf(at.member()).submit(command), (outcome, answer) -> {
             if (outcome instanceof Event event) {
                 world.tell("it is acknowledged at index " + event.index() + ": " + text(command));
                 mustBeThere(command, event, answer);
@@ -84,7 +85,10 @@ final class Clients {
     /// Reads what every acknowledged write is in.
     void read(SimulatedMember at, Key key) {
         Read read = new Read(key, false, false, Read.Consistency.LINEARIZABLE);
-        await(at, at.member().keyspace().get(read), (outcome, answer) -> mustBeState(key, outcome, answer));
+        await(
+                at,
+                MemberProbe.keyspaceOf(at.member()).get(read),
+                (outcome, answer) -> mustBeState(key, outcome, answer));
     }
 
     /// Changes something other than keys.

@@ -32,6 +32,7 @@ final class MemberRecord {
     private @Nullable SimulatedHistory joined;
     private boolean forced;
     private boolean forked;
+    private boolean guessed;
 
     MemberRecord(World world, long id, Origin origin) {
         this.world = world;
@@ -148,7 +149,7 @@ final class MemberRecord {
         return log == null
                 ? vote.equals(new LogRecord.Vote(entry.term(), id))
                         && (joined != null || world.founders().size() == 1)
-                : log.isLeader();
+                : log.isLeader() || entry.term() == ledTerm;
     }
 
     /// Finds the history that something comes from, and checks whether this member may take it.
@@ -167,7 +168,11 @@ final class MemberRecord {
         SimulatedHistory source =
                 leader != null && sources.contains(leader.history()) ? leader.history() : sources.getLast();
         boolean blank = origin.isEmpty() && terms.isEmpty();
-        if (isBound() || !(blank || source.origin().equals(history().origin()))) {
+        // A forced start shares its past with the history that it has left, so the first guess may have been wrong.
+        boolean corrected = guessed && entries.values().stream().allMatch(source.log()::has);
+        guessed = sources.size() > 1 && (leader == null || leader.history() != source);
+        if (!corrected
+                && (isBound() || !(blank || source.origin().equals(history().origin())))) {
             world.found("the histories diverge: member " + id + " has data of " + history() + " and takes " + what
                     + " of " + source);
         }
@@ -177,6 +182,7 @@ final class MemberRecord {
 
     private void fork(long lastIndex) {
         forked = true;
+        guessed = false;
         SimulatedHistory parent = history();
         committed = Math.max(parent.origin().index(), Math.min(committed, lastIndex));
         join(world.histories().fork(parent, committed));

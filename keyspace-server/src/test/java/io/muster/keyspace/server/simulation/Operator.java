@@ -4,6 +4,7 @@ import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.server.raft.MemberProbe;
 import io.muster.keyspace.store.StoreImage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,13 +121,13 @@ final class Operator {
 
     private void remove(SimulatedMember via, long id) {
         unwanted.add(id);
-        world.clients().change(via, via.member().change(new MemberChange.Remove(id)));
+        world.clients().change(via, MemberProbe.change(via.member(), new MemberChange.Remove(id)));
     }
 
     private void add(SimulatedMember via) {
         MemberInfo joining = World.info(nextMember++);
         MemberInfo nameless = new MemberInfo(joining.id(), "", joining.peerUrls(), List.of());
-        var change = via.member().change(new MemberChange.Add(nameless));
+        var change = MemberProbe.change(via.member(), new MemberChange.Add(nameless));
         world.clients().change(via, change);
         var _ = change.thenAccept(outcome -> {
             if (outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE) {

@@ -316,7 +316,11 @@ final class SimulatedMember {
 
     private void halted(SimulatedProcess halting, String line) {
         halting.end();
-        if (line.contains("belongs to another history") && mayBeOdd()) {
+        boolean differs = line.contains("belongs to another history")
+                || (line.contains("contradicts entry") && !data.record().isBound());
+        if (differs && mayBeOdd()) {
+            // The engine may count the entry that it halted on as applied.
+            running = null;
             world.tell("member " + id() + " halts, because the others do not have " + history());
             odd = true;
         } else if (isTooOld(line)) {

@@ -5,6 +5,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.server.raft.Member;
+import io.muster.keyspace.server.raft.MemberProbe;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ final class WatchClient {
     }
 
     private void follow(Member asked) {
-        Watch watch = asked.keyspace()
+        Watch watch = MemberProbe.keyspaceOf(asked)
                 .watch(new WatchRequest(Key.ROOT, true, false, lastIndex + 1), new Watch.Listener() {
                     @Override
                     public void onEvent(Event event) {

@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
 /// This state is saved before anything else that the other members send. Otherwise, after a restart with part
 /// of the log or with a recorded term, the member would seem to have forgotten nothing.
 ///
-/// For the engine's thread.
+/// For the engine's thread, except [#counts].
 final class EmptyLog {
     private static final Logger LOG = LoggerFactory.getLogger(EmptyLog.class);
 
@@ -51,8 +51,8 @@ final class EmptyLog {
 
     // By term, including those of earlier processes.
     private final Map<Integer, RaftEndpoint> votes = new HashMap<>();
-    private boolean mayHaveForgotten;
-    private boolean othersHaveOne;
+    private volatile boolean mayHaveForgotten;
+    private volatile boolean othersHaveOne;
     private boolean logged;
 
     /// @param remember saves whether this member lacks a log that other members have

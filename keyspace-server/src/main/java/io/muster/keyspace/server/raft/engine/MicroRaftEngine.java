@@ -279,7 +279,7 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
-    /// its own is committed, see [EmptyLog]. For the engine's thread.
+    /// its own is committed, see [EmptyLog]. May be called from any thread.
     public boolean counts() {
         return emptyLog.counts();
     }
