@@ -47,7 +47,7 @@ final class ClusterStart {
         }
         if (present.isPresent()) {
             if (config.forceNewCluster()) {
-                NewHistoryCheck.ofForcedStart(present.get(), tls);
+                NewHistoryCheck.ofForcedStart(present.get(), ForcedStartMark.isSet(config.dataDir()), tls);
             } else if (DirectoryChecksums.isUnused(config.dataDir())) {
                 NewHistoryCheck.ofRestore(present.get(), tls);
             }

@@ -93,6 +93,7 @@ public final class KeyspaceServer implements RunningServer {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         String origin = origin(config);
         Member member = startMember(config, membership, tls, written, meters);
+        ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
         MachineStart.configure(config.source(), membership, member.keyspace());
         if (config.dialect() == Dialect.V0_4) {
             MachineRemoval.begin(member);

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.webclient.WebClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /// Refuses starts that would begin a new history beside a running cluster with the same ID.
 final class NewHistoryCheck {
     private static final Logger LOG = LoggerFactory.getLogger(NewHistoryCheck.class);
+    private static final Duration BOOT_TIME = Duration.ofSeconds(30);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     private record Peer(List<String> urls, RunningCluster cluster) {}
 
@@ -30,9 +34,26 @@ final class NewHistoryCheck {
 
     /// Checks `--force-new-cluster`, which is easily left in the configuration, or set on several members.
     ///
+    /// @param repeated whether the previous start had the flag too; the others then get time to boot
     /// @throws StartFailure when the cluster runs without this member, or has a quorum with it
-    static void ofForcedStart(MemberIdentity identity, ClientTls tls) throws StartFailure, InterruptedException {
-        List<Peer> running = running(identity, tls);
+    static void ofForcedStart(MemberIdentity identity, boolean repeated, ClientTls tls)
+            throws StartFailure, InterruptedException {
+        refuseForcedStart(identity, running(identity, tls, LOG::info));
+        if (repeated && identity.members().size() > 1) {
+            LOG.warn(
+                    "--force-new-cluster was also set at the previous start, and members were added since; waiting {} s"
+                            + " for them before removing them. If the flag was left by mistake, stop this member and"
+                            + " remove it",
+                    BOOT_TIME.toSeconds());
+            long deadline = System.nanoTime() + BOOT_TIME.toNanos();
+            while (System.nanoTime() < deadline) {
+                Thread.sleep(POLL_INTERVAL);
+                refuseForcedStart(identity, running(identity, tls, LOG::debug));
+            }
+        }
+    }
+
+    private static void refuseForcedStart(MemberIdentity identity, List<Peer> running) throws StartFailure {
         String refused = "--force-new-cluster refused: cluster " + Long.toHexString(identity.clusterId());
         List<Peer> without = running.stream()
                 .filter(peer -> peer.cluster().member(identity.memberId()).isEmpty())
@@ -55,7 +76,7 @@ final class NewHistoryCheck {
     ///
     /// @throws StartFailure when this member has already run in such a cluster
     static void ofRestore(MemberIdentity identity, ClientTls tls) throws StartFailure, InterruptedException {
-        List<Peer> running = running(identity, tls).stream()
+        List<Peer> running = running(identity, tls, LOG::info).stream()
                 .filter(peer -> peer.cluster()
                         .member(identity.memberId())
                         .map(self -> peer.cluster().version() == ClusterRecord.FIRST_VERSION && hasStarted(self))
@@ -71,12 +92,13 @@ final class NewHistoryCheck {
     }
 
     // All are asked at once, because each silent member takes the whole timeout.
-    private static List<Peer> running(MemberIdentity identity, ClientTls tls) throws InterruptedException {
+    private static List<Peer> running(MemberIdentity identity, ClientTls tls, Consumer<String> log)
+            throws InterruptedException {
         try (WebClient http = BootstrapHttp.toPeers(tls);
                 ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Callable<Optional<Peer>>> requests = identity.members().stream()
                     .filter(member -> member.id() != identity.memberId())
-                    .<Callable<Optional<Peer>>>map(member -> () -> ask(http, member, identity.clusterId()))
+                    .<Callable<Optional<Peer>>>map(member -> () -> ask(http, member, identity.clusterId(), log))
                     .toList();
             List<Peer> running = new ArrayList<>();
             for (Future<Optional<Peer>> response : threads.invokeAll(requests)) {
@@ -89,8 +111,9 @@ final class NewHistoryCheck {
     }
 
     // A member that has lost its disk responds too, but knows of no started member.
-    private static Optional<Peer> ask(WebClient http, MemberInfo member, long clusterId) throws InterruptedException {
-        return RunningCluster.askTwice(http, member.peerUrls(), LOG::info)
+    private static Optional<Peer> ask(WebClient http, MemberInfo member, long clusterId, Consumer<String> log)
+            throws InterruptedException {
+        return RunningCluster.askTwice(http, member.peerUrls(), log)
                 .filter(cluster -> cluster.clusterId() == clusterId)
                 .filter(cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted))
                 .map(cluster -> new Peer(member.peerUrls(), cluster));

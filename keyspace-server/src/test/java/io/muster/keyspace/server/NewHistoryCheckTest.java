@@ -26,6 +26,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -98,12 +104,38 @@ class NewHistoryCheckTest {
         try {
             MemberIdentity identity = new MemberIdentity(7, 1, members);
             ClientTls tls = ClientTls.of(new TlsFiles(null, null, List.of()));
-            String message =
-                    String.valueOf(assertThrows(StartFailure.class, () -> NewHistoryCheck.ofForcedStart(identity, tls))
+            String message = String.valueOf(
+                    assertThrows(StartFailure.class, () -> NewHistoryCheck.ofForcedStart(identity, false, tls))
                             .getMessage());
             assertTrue(message.contains("/2") && message.contains("/3"), message);
         } finally {
             peers.stop(0);
+        }
+    }
+
+    @Test
+    void flagLeftInPlaceWaitsForMembersThatBootLater(@TempDir Path root) throws Exception {
+        try (Servers servers = new Servers(root);
+                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Place one = servers.place("one");
+            Place two = servers.place("two");
+            KeyspaceServer first = servers.start(one, FORCE);
+            awaitWrite(servers, one);
+            servers.add(one, two.peerUrl());
+            KeyspaceServer second = servers.start(
+                    two, "--initial-cluster=" + one.listed() + "," + two.listed(), "--initial-cluster-state=existing");
+            awaitPublished(servers, one);
+            awaitWrite(servers, two);
+            second.close();
+            first.close();
+
+            Future<KeyspaceServer> forced = threads.submit(() -> servers.start(one, FORCE));
+            assertThrows(TimeoutException.class, () -> forced.get(2, TimeUnit.SECONDS));
+            servers.start(two);
+
+            String message = String.valueOf(
+                    assertThrows(ExecutionException.class, forced::get).getMessage());
+            assertTrue(message.contains(FORCE + " refused"), message);
         }
     }
 
@@ -129,6 +161,33 @@ class NewHistoryCheckTest {
             String message = String.valueOf(forced.getMessage());
             assertTrue(message.contains("runs without this member") && message.contains(one.peerUrl()), message);
             assertTrue(String.valueOf(begun.getMessage()).contains("another history"), begun::getMessage);
+        }
+    }
+
+    @Test
+    void memberThatStartsFromABackupBesideItsClusterIsReported(@TempDir Path root) throws Exception {
+        try (Servers servers = new Servers(root)) {
+            List<Place> places = List.of(servers.place("one"), servers.place("two"), servers.place("three"));
+            String initial = "--initial-cluster="
+                    + String.join(",", places.stream().map(Place::listed).toList());
+            Place one = places.getFirst();
+            KeyspaceServer first = servers.start(one, initial);
+            servers.start(places.get(1), initial);
+            servers.start(places.get(2), initial);
+            awaitPublished(servers, one);
+            first.close();
+            Backup backup = Backup.of(one.dataDir(), null, root);
+            Place copy = one.withData(root.resolve("copy"));
+            NewCluster.alone(backup).begin(copy.dataDir(), null, backup.image());
+
+            servers.start(copy, initial);
+
+            String report = "member " + first.self().hexId() + " belongs to another history";
+            Eventually.polling("the report", Duration.ofMillis(50)).until(() -> (servers.get(
+                                            places.get(1).clientUrl() + "/health")
+                                    .body()
+                            + servers.get(places.get(2).clientUrl() + "/health").body())
+                    .contains(report));
         }
     }
 
