@@ -124,10 +124,12 @@ final class AuthApi {
         } else if (updates && asked.roles() != null && !asked.roles().isEmpty()) {
             Routes.message(context, 400, "User JSON contains both roles and grant/revoke");
         } else {
+            Exchange exchange = Exchange.of(context);
             Routes.respondWhen(
                     context,
                     hashed(asked.password())
-                            .thenCompose(hash -> member.change(
+                            .thenCompose(hash -> propose(
+                                    exchange,
                                     updates
                                             ? new AccessChange.UpdateUser(name, hash, asked.grant(), asked.revoke())
                                             : new AccessChange.PutUser(name, hash, asked.roles()))),
@@ -174,13 +176,17 @@ final class AuthApi {
     }
 
     private void change(Context context, AccessChange change) {
-        Routes.respondWhen(context, member.change(change), outcome -> answer(context, outcome));
+        Routes.respondWhen(context, propose(Exchange.of(context), change), outcome -> answer(context, outcome));
+    }
+
+    private CompletableFuture<CommandOutcome> propose(Exchange exchange, AccessChange change) {
+        return new AdminChange(member, exchange).propose(() -> member.change(change));
     }
 
     private static void answer(Context context, CommandOutcome outcome) {
         switch (outcome) {
             case AccessOutcome decided -> answer(context, decided.verdict());
-            case Failure _ -> Routes.message(context, 500, "Internal Server Error");
+            case Failure failure -> AdminChange.refuse(context, failure);
             case Event _, MembershipOutcome _ -> throw new IllegalStateException("no answer about access: " + outcome);
         }
     }

@@ -11,6 +11,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.bootstrap.MemberIds;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.MembersJson;
 import java.time.InstantSource;
@@ -59,14 +60,17 @@ final class MemberChangeApi {
     }
 
     private void change(Context context, MemberChange change, long id, Runnable done) {
-        Routes.respondWhen(context, member.change(change), outcome -> answer(context, change, id, outcome, done));
+        Routes.respondWhen(
+                context,
+                new AdminChange(member, Exchange.of(context)).propose(() -> member.change(change)),
+                outcome -> answer(context, change, id, outcome, done));
     }
 
     private void answer(Context context, MemberChange change, long id, CommandOutcome outcome, Runnable done) {
         switch (outcome) {
             case MembershipOutcome decided when decided.verdict() == MemberVerdict.DONE -> done.run();
             case MembershipOutcome decided -> refuse(context, change, id, decided.verdict());
-            case Failure _ -> broken(context);
+            case Failure failure -> AdminChange.refuse(context, failure);
             case Event _, AccessOutcome _ -> throw new IllegalStateException("no answer about members: " + outcome);
         }
     }

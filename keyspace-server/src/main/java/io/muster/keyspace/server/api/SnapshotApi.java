@@ -10,6 +10,7 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
@@ -58,6 +59,11 @@ final class SnapshotApi {
     }
 
     private void send(SnapshotContent state, Context context) {
+        // A starting member may have learned the permissions since admission.
+        if (Exchange.of(context).isDenied()) {
+            Routes.message(context, 401, "Insufficient credentials");
+            return;
+        }
         context.contentType("application/octet-stream");
         // Until the cluster version is raised, earlier releases must be able to restore the file.
         boolean raised = member.cluster().version() > ClusterRecord.FIRST_VERSION;

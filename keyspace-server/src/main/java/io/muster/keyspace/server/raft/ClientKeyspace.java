@@ -54,8 +54,11 @@ final class ClientKeyspace implements Keyspace {
         if (caughtUp) {
             return keyspace.watch(follow, listener);
         }
-        Watch watch = keyspace.watch(follow, new EarlyListener(listener));
-        return watch instanceof Watch.Answered && isPartial() ? new Watch.Refused(RaftFailures.CATCHING_UP) : watch;
+        EarlyListener early = new EarlyListener(listener);
+        Watch watch = keyspace.watch(follow, early);
+        boolean partial = isPartial();
+        early.confirm();
+        return watch instanceof Watch.Answered && partial ? new Watch.Refused(RaftFailures.CATCHING_UP) : watch;
     }
 
     @Override
@@ -96,15 +99,22 @@ final class ClientKeyspace implements Keyspace {
     private final class EarlyListener implements Watch.Listener {
         private final Watch.Listener listener;
         private final Access authorizedBy = access.get();
+        private volatile boolean confirmed;
         private volatile boolean ended;
 
         EarlyListener(Watch.Listener listener) {
             this.listener = listener;
         }
 
+        /// Checks that the watch began under the cluster's permissions, so that later changes do not end it.
+        void confirm() {
+            var _ = onceCaughtUp(() -> CompletableFuture.completedFuture(!isOutdated(authorizedBy)), _ -> false)
+                    .thenAccept(current -> confirmed = current);
+        }
+
         @Override
         public void onEvent(Event event) {
-            if (isPartial() || isOutdated(authorizedBy)) {
+            if (!confirmed && (isPartial() || isOutdated(authorizedBy))) {
                 onClosed("the member is catching up");
             } else if (!ended) {
                 listener.onEvent(event);

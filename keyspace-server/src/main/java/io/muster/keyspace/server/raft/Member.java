@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// One running member of a cluster: the Raft engine, its keyspace, the data directory and the links to the
 /// other members. Every method may be called from any thread.
@@ -107,8 +108,12 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
-        return parts.clients.onceCaughtUp(
-                () -> parts.keyspace.propose(new Command.ChangeAccess(change)), failure -> failure);
+        return onceCaughtUp(() -> parts.keyspace.propose(new Command.ChangeAccess(change)));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request) {
+        return parts.clients.onceCaughtUp(request, failure -> failure);
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// A running member as the APIs ask about it. Every method may be called from any thread and none blocks.
 public interface MemberView {
@@ -64,6 +65,9 @@ public interface MemberView {
 
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);
+
+    /// Runs a request, which must not block, once this member has been up to date since its start.
+    CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request);
 
     /// Users, roles and whether access control is on, as far as this member knows.
     Access access();

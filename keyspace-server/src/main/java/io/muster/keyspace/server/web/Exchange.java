@@ -206,7 +206,8 @@ public final class Exchange implements Consumer<@Nullable Object> {
         };
     }
 
-    private boolean isDenied() {
+    /// Whether the route is for the administrator and the caller is not, under the current permissions.
+    public boolean isDenied() {
         return route().audience() == Audience.ADMIN && !port.routes.gatekeeper.isAdmin(this);
     }
 }

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /// The client API of a member without a group, on a real port: all of HTTP, none of Raft. Nothing expires unless
 /// somebody asks for something, or time is made to pass.
@@ -51,6 +52,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private final String url;
     private final ClientApi api;
     private volatile Divergence divergence = Divergence.NONE;
+    private volatile Runnable catchUp = () -> {};
     private volatile long leaderId = ID;
     private volatile Duration engineStall = Duration.ZERO;
     private volatile DiskReport disk = new DiskReport(Duration.ZERO, 1L << 40, null);
@@ -185,6 +187,17 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeAccess(change)));
+    }
+
+    /// Sets what happens between the admission of a change and its proposal.
+    void whileCatchingUp(Runnable action) {
+        catchUp = action;
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request) {
+        catchUp.run();
+        return request.get();
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.server.api.WireClient.Answer;
 import java.io.IOException;
@@ -46,6 +47,23 @@ class OperatorsPathsTest {
             assertEquals(200, ask(server, "GET", THREADS, "root:secret", "").status());
             assertTrue(
                     ask(server, "GET", "/debug/vars", "root:secret", "").body().contains("cmdline"));
+        }
+    }
+
+    @Test
+    void changeAdmittedBeforeCatchUpNeedsRoot() throws IOException {
+        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT)) {
+            server.change(new AccessChange.PutUser("root", "hash", null)).join();
+            server.whileCatchingUp(
+                    () -> server.change(new AccessChange.Enable()).join());
+
+            String user = "{\"user\":\"joe\",\"password\":\"p\",\"roles\":[\"root\"]}";
+            assertEquals(401, ask(server, "PUT", "/v2/auth/users/joe", "", user).status());
+            assertTrue(server.access().user("joe").isEmpty());
+            for (String path : List.of("/v2/auth/enable", "/v2/members/1234")) {
+                server.change(new AccessChange.Disable()).join();
+                assertEquals(401, ask(server, "DELETE", path, "", "").status(), path);
+            }
         }
     }
 

@@ -16,7 +16,9 @@ import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.store.LocalKeyspace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,6 +56,19 @@ class CatchUpAccessTest {
         }
     }
 
+    @Test
+    void watchOnCurrentMemberSurvivesLaterPermissionChanges() {
+        LocalKeyspace local = new LocalKeyspace(new ManualClock());
+        CompletableFuture<Boolean> sawEvent = watchSecret(new ClientKeyspace(local, local::access, () -> false));
+
+        local.apply(new Command.ChangeAccess(new AccessChange.PutUser("root", "hash", null)));
+        local.apply(new Command.ChangeAccess(new AccessChange.Enable()));
+        local.apply(new Command.Create(SECRET, false, "value", null));
+
+        assertTrue(local.access().enabled());
+        assertTrue(await(sawEvent));
+    }
+
     private static void enableAuthentication(TestCluster cluster) {
         eventually("authentication", () -> {
             await(cluster.member(1).change(new AccessChange.PutUser("root", "hash", null)));
@@ -62,9 +77,7 @@ class CatchUpAccessTest {
         });
     }
 
-    private static void assertEarlyRequestsFail(TestCluster cluster, long id) {
-        cluster.startIsolated(id);
-        Keyspace keyspace = cluster.keyspace(id);
+    private static CompletableFuture<Boolean> watchSecret(Keyspace keyspace) {
         CompletableFuture<Boolean> watchSawEvent = new CompletableFuture<>();
         var _ = keyspace.watch(new WatchRequest(SECRET, false, true, 0), new Watch.Listener() {
             @Override
@@ -77,6 +90,13 @@ class CatchUpAccessTest {
                 watchSawEvent.complete(false);
             }
         });
+        return watchSawEvent;
+    }
+
+    private static void assertEarlyRequestsFail(TestCluster cluster, long id) {
+        cluster.startIsolated(id);
+        Keyspace keyspace = cluster.keyspace(id);
+        CompletableFuture<Boolean> watchSawEvent = watchSecret(keyspace);
         List<CompletableFuture<?>> early = List.of(
                 keyspace.get(new Read(SECRET, false, false, Consistency.LINEARIZABLE)),
                 keyspace.submit(new Command.Delete(SECRET, false, false)),
