@@ -157,6 +157,11 @@ final class MemberRecord {
         if (joined != null && hasIt.test(joined)) {
             return;
         }
+        // The sender may still wait for its disk, in the task that has appended the entry.
+        world.members().forEach(SimulatedMember::announceEntries);
+        if (joined != null && hasIt.test(joined)) {
+            return;
+        }
         // Histories may have equal entries, such as those that begin a term.
         List<SimulatedHistory> sources =
                 world.histories().all().stream().filter(hasIt).toList();
@@ -233,8 +238,8 @@ final class MemberRecord {
         }
     }
 
-    // A leader sends its entries before it writes them.
-    private void announceEntries(LogProbe log) {
+    /// Notes the entries of a leader, which sends them before it writes them.
+    void announceEntries(LogProbe log) {
         joined = history();
         for (long index = log.lastIndex();
                 index > log.applied() && !joined.log().has(index, log.termOf(index));

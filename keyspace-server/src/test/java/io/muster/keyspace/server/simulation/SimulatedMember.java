@@ -240,6 +240,13 @@ final class SimulatedMember {
         }
     }
 
+    /// See [MemberRecord#announceEntries].
+    void announceEntries() {
+        if (running != null && running.log().isLeader()) {
+            data.record().announceEntries(running.log());
+        }
+    }
+
     /// Whether it has entries or a snapshot on its disk.
     boolean hasLog() {
         return data.record().hasLog();
