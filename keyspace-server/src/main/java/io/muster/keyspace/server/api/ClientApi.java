@@ -121,7 +121,7 @@ public final class ClientApi implements AutoCloseable {
     private void configure(JavalinConfig config, List<HttpServerSetup.Listener> sockets, ClientSettings settings) {
         Dialect dialect = settings.dialect();
         HttpServerSetup.apply(config);
-        Routes routes = new Routes("client", authenticator);
+        Routes routes = new Routes("client", new CatchUpGate(member, authenticator, keys));
         config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(routes, usage, settings)));
         HttpServerSetup.listen(config, sockets, usage);
         // first, because it has most requests

@@ -101,6 +101,10 @@ public final class KeysHandler implements AutoCloseable {
         }
     }
 
+    void respond(Outcome outcome, Exchange exchange) {
+        answers.outcome(outcome, exchange.response(), exchange.callback());
+    }
+
     /// Ends the fan-out of events; watches that are still open hear nothing more.
     @Override
     public void close() {

@@ -3,7 +3,6 @@ package io.muster.keyspace.server.raft;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
@@ -22,9 +21,6 @@ import java.util.function.Supplier;
 /// received the state. So requests that need a quorum first wait for one linearizable read. If that brings other
 /// permissions, they fail, and the client's retry is authorized correctly.
 final class ClientKeyspace implements Keyspace {
-    /// A read that only waits for the leader's commit index.
-    static final Read BARRIER = new Read(Key.of("/_muster/barrier"), false, false, Read.Consistency.LINEARIZABLE);
-
     private final Keyspace keyspace;
     private final Supplier<Access> access;
     private final BooleanSupplier lacksLog;
@@ -79,7 +75,7 @@ final class ClientKeyspace implements Keyspace {
             return request.get();
         }
         Access authorizedBy = access.get();
-        return keyspace.get(BARRIER).thenCompose(outcome -> {
+        return keyspace.get(MemberView.BARRIER).thenCompose(outcome -> {
             if (outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL) {
                 return CompletableFuture.completedFuture(failed.apply(failure));
             }

@@ -117,6 +117,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public boolean isPartial() {
+        return parts.clients.isPartial();
+    }
+
+    @Override
     public Access access() {
         return parts.store.access();
     }
@@ -153,7 +158,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public Survey survey() {
-        return parts.clients.isPartial() ? new Store(1).survey(Instant.EPOCH) : parts.keyspace.survey();
+        return isPartial() ? new Store(1).survey(Instant.EPOCH) : parts.keyspace.survey();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
+import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -24,6 +25,9 @@ import java.util.function.Supplier;
 
 /// A running member as the APIs ask about it. Every method may be called from any thread and none blocks.
 public interface MemberView {
+    /// A read that only waits for the leader's commit index.
+    Read BARRIER = new Read(Key.of("/_muster/barrier"), false, false, Read.Consistency.LINEARIZABLE);
+
     /// The member's own id, as in [#members()].
     long id();
 
@@ -65,6 +69,9 @@ public interface MemberView {
 
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);
+
+    /// Whether this member is receiving the state from its beginning, and may lack the users and roles.
+    boolean isPartial();
 
     /// Runs a request, which must not block, once this member has been up to date since its start.
     CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request);

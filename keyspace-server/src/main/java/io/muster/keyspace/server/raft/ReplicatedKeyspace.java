@@ -334,7 +334,7 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     private Outcome read(Read read) {
         int before = departures.get();
-        Outcome outcome = read.equals(ClientKeyspace.BARRIER) ? store.look(read.key()) : store.get(read, clock.now());
+        Outcome outcome = read.equals(MemberView.BARRIER) ? store.look(read.key()) : store.get(read, clock.now());
         return before % 2 == 0 && before == departures.get() ? outcome : RaftFailures.CATCHING_UP;
     }
 

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /// The client API of a member without a group, on a real port: all of HTTP, none of Raft. Nothing expires unless
@@ -53,6 +54,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private final ClientApi api;
     private volatile Divergence divergence = Divergence.NONE;
     private volatile Runnable catchUp = () -> {};
+    private volatile BooleanSupplier partial = () -> false;
     private volatile long leaderId = ID;
     private volatile Duration engineStall = Duration.ZERO;
     private volatile DiskReport disk = new DiskReport(Duration.ZERO, 1L << 40, null);
@@ -187,6 +189,16 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeAccess(change)));
+    }
+
+    /// Sets the source of [#isPartial].
+    void setPartial(BooleanSupplier stillPartial) {
+        partial = stillPartial;
+    }
+
+    @Override
+    public boolean isPartial() {
+        return partial.getAsBoolean();
     }
 
     /// Sets what happens between the admission of a change and its proposal.

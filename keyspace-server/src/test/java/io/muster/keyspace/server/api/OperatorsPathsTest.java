@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// Beside the keys: what stays open where access is controlled, and what is for root.
@@ -64,6 +65,22 @@ class OperatorsPathsTest {
                 server.change(new AccessChange.Disable()).join();
                 assertEquals(401, ask(server, "DELETE", path, "", "").status(), path);
             }
+        }
+    }
+
+    @Test
+    void newMemberIdentifiesCallersOnceItHasTheUsers() throws IOException {
+        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT)) {
+            server.change(new AccessChange.PutUser("root", "hash", null)).join();
+            AtomicInteger asked = new AtomicInteger();
+            server.setPartial(() -> {
+                if (asked.incrementAndGet() == 2) {
+                    server.change(new AccessChange.Enable()).join();
+                }
+                return asked.get() < 2;
+            });
+
+            assertEquals(401, ask(server, "GET", "/v2/auth/users", "", "").status());
         }
     }
 

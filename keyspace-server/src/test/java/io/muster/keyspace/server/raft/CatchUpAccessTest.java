@@ -94,7 +94,8 @@ class CatchUpAccessTest {
     }
 
     private static void assertEarlyRequestsFail(TestCluster cluster, long id) {
-        cluster.startIsolated(id);
+        cluster.isolate(id);
+        cluster.startAsIs(id);
         Keyspace keyspace = cluster.keyspace(id);
         CompletableFuture<Boolean> watchSawEvent = watchSecret(keyspace);
         List<CompletableFuture<?>> early = List.of(

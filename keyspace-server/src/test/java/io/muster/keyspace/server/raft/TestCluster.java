@@ -220,15 +220,11 @@ public final class TestCluster implements AutoCloseable {
 
     public void startMember(long id) {
         isolated.remove(id);
-        launch(id);
+        startAsIs(id);
     }
 
-    void startIsolated(long id) {
-        isolated.add(id);
-        launch(id);
-    }
-
-    private void launch(long id) {
+    /// Starts a member that stays cut off if it was.
+    void startAsIs(long id) {
         running.put(id, Member.start(settings(id), machine(id), new CompositeMeterRegistry()));
     }
 
