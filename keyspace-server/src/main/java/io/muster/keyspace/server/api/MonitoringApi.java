@@ -45,7 +45,7 @@ final class MonitoringApi {
 
     private void variables(Context context) {
         Map<String, Object> variables = new LinkedHashMap<>();
-        if (authenticator.isAdmin(Exchange.of(context))) {
+        if (!member.isPartial() && authenticator.isAdmin(Exchange.of(context))) {
             // The command line may contain a discovery token, which monitoring does not need.
             variables.put("cmdline", DebugVars.commandLine());
         }

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.muster.keyspace.Command;
+import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
+import io.muster.keyspace.Failure;
 import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
@@ -35,7 +37,7 @@ final class MachineAdminApi {
     /// @param path the part after [#PREFIX]
     CompletableFuture<MachineResponse> answer(String method, String path, byte[] body) {
         return switch (method + " " + (path.startsWith("machines/") ? "machines/" : path)) {
-            case "GET config" -> CompletableFuture.completedFuture(MachineResponse.ok(config()));
+            case "GET config" -> config();
             case "PUT config" -> configure(body);
             case "GET machines" -> CompletableFuture.completedFuture(MachineResponse.ok(machines()));
             case "GET machines/" -> CompletableFuture.completedFuture(machine(name(path)));
@@ -44,12 +46,19 @@ final class MachineAdminApi {
         };
     }
 
-    private JsonNode config() {
-        Outcome outcome = cluster.keyspace()
+    private CompletableFuture<MachineResponse> config() {
+        return cluster.keyspace()
                 .get(new Read(MachineConfig.KEY, false, false, Read.Consistency.LOCAL))
-                .join();
+                .thenApply(MachineAdminApi::config);
+    }
+
+    // A member that is catching up cannot tell whether the defaults apply.
+    static MachineResponse config(Outcome outcome) {
+        if (outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL) {
+            return MachineResponse.failed(500, "cannot read the configuration: " + failure.cause());
+        }
         String kept = outcome instanceof Event event ? event.node().value() : null;
-        return MachineConfig.kept(kept).json();
+        return MachineResponse.ok(MachineConfig.kept(kept).json());
     }
 
     // As in etcd, a missing value is reset to its default.

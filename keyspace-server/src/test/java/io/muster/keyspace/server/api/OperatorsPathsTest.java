@@ -85,6 +85,17 @@ class OperatorsPathsTest {
     }
 
     @Test
+    void newMemberHidesItsCommandLineUntilItHasTheUsers() throws IOException {
+        try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT)) {
+            server.setPartial(() -> true);
+
+            String variables = ask(server, "GET", "/debug/vars", "", "").body();
+            assertTrue(variables.contains("raft.status"), variables);
+            assertFalse(variables.contains("cmdline"), variables);
+        }
+    }
+
+    @Test
     void aHeaderCannotTurnAPublicReadIntoAChange() throws IOException {
         try (LocalServer server = LocalServer.start(new ManualClock(), ClientSettings.DEFAULT);
                 WireClient client = new WireClient(server.uri(""))) {
