@@ -177,7 +177,19 @@ final class OwnHistory {
             // This member may have had another disk in that history, with votes and acknowledged entries.
             engine.distrustLog();
         }
+        dropOtherFirstBatch(other.history());
         change(history.joining(other.history()));
+    }
+
+    // Raft would keep it if the other history had an entry with the same index and term.
+    private void dropOtherFirstBatch(History other) {
+        LogStart log = engine.logStart();
+        if (!history.isInherited()
+                && log.snapshotIndex() < other.index()
+                && log.batchIndex() > 0
+                && !hasFirstBatch(other)) {
+            engine.dropUncommitted(log.batchIndex());
+        }
     }
 
     /// Call before a part of a snapshot is handled. It may be installed much later, so the history must not change.

@@ -134,6 +134,14 @@ final class EngineNode {
         }
     }
 
+    /// Durably removes a follower's entries from this index on, unless one of them is committed.
+    void dropUncommitted(long index) {
+        if (index > commitIndex() && !isLeader()) {
+            truncateFrom(index);
+            log().flush();
+        }
+    }
+
     /// Replaces the entries up to an index with a snapshot.
     void setSnapshot(SnapshotEntry snapshot, long truncateUpTo) {
         log().setSnapshot(snapshot, truncateUpTo);

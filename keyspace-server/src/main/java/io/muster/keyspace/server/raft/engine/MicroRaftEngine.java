@@ -135,8 +135,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 },
                 settings.heartbeat());
         CompletableFuture<Void> started = new CompletableFuture<>();
-        // This must be one task: another member can make this one a candidate at any moment, and a
-        // candidate applies nothing.
+        // One task, because another member can make this one a candidate at any moment, and those apply nothing.
         thread.submit(() -> recover(started));
         thread.loop().start();
         return started;
@@ -251,6 +250,11 @@ public final class MicroRaftEngine implements RaftEngine {
     /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
     public void distrustLog() {
         emptyLog.distrust();
+    }
+
+    /// See [EngineNode#dropUncommitted]. For the engine's thread.
+    public void dropUncommitted(long index) {
+        node.dropUncommitted(index);
     }
 
     private void hear(RaftMessage message) {
