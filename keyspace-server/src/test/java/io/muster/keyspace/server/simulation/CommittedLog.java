@@ -38,6 +38,7 @@ final class CommittedLog {
     private final TreeMap<Long, Tree> trees = new TreeMap<>();
     private final Set<String> values = new HashSet<>();
     private final long firstStoreIndex;
+    private final Map<Place, Written> ofParent = new HashMap<>();
     private long firstBatch = Long.MAX_VALUE;
 
     /// The place of an entry in any log.
@@ -88,6 +89,7 @@ final class CommittedLog {
             Committed next = committedAt(copy.last() + 1);
             var _ = copy.applied(copy.last() + 1, next.term(), next.term());
         }
+        copy.ofParent.putAll(written);
         return copy;
     }
 
@@ -176,7 +178,8 @@ final class CommittedLog {
             }
             return false;
         }
-        Written entry = written.get(new Place(index, term));
+        // After a failed fsync, a forced start may find entries that the member had truncated.
+        Written entry = written.computeIfAbsent(new Place(index, term), ofParent::get);
         if (index != last() + 1 || entry == null) {
             throw new Violation("entry " + index + " of term " + term + " was applied, which nobody has written");
         }

@@ -23,6 +23,9 @@ final class MemberRecord {
     private final TreeMap<Long, LogRecord.Entry> entries = new TreeMap<>();
     private long compared;
     private long ledTerm;
+
+    // A leader may write its last entries after it has stepped down.
+    private long lastLedTerm;
     private long groupIndex;
     private LogRecord.Vote vote = new LogRecord.Vote(0, 0);
 
@@ -80,6 +83,7 @@ final class MemberRecord {
         // A lone member has applied the first entries of its term by now.
         compared = Math.min(log.snapshotIndex(), history().log().last());
         ledTerm = 0;
+        lastLedTerm = 0;
         if (log.lastIndex() < acknowledged) {
             throw new Violation("member " + id + " has only entries up to " + log.lastIndex()
                     + ", and had acknowledged those up to " + acknowledged);
@@ -149,7 +153,7 @@ final class MemberRecord {
         return log == null
                 ? vote.equals(new LogRecord.Vote(entry.term(), id))
                         && (joined != null || world.founders().size() == 1)
-                : log.isLeader() || entry.term() == ledTerm;
+                : log.isLeader() || entry.term() == lastLedTerm;
     }
 
     /// Finds the history that something comes from, and checks whether this member may take it.
@@ -215,6 +219,7 @@ final class MemberRecord {
         }
         if (log.isLeader() && ledTerm != log.term()) {
             ledTerm = log.term();
+            lastLedTerm = ledTerm;
             history().leads(id, ledTerm, log);
         }
         if (log.groupIndex() != groupIndex) {

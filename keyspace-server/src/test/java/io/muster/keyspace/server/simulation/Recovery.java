@@ -117,6 +117,8 @@ final class Recovery {
         List<Long> holders = sharing(kept).stream().map(SimulatedMember::id).toList();
         return members(kept).stream()
                 .filter(member -> member.history() != kept && member.isRunning() && !member.wasStoppedAsOdd())
+                // A member below the cluster version is sent nothing.
+                .filter(member -> !member.awaitsRestart())
                 .noneMatch(member -> member.member().voters().stream()
                                 .filter(holders::contains)
                                 .count()
