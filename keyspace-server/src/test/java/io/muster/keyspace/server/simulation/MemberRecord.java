@@ -243,6 +243,11 @@ final class MemberRecord {
         }
     }
 
+    /// Whether it leads, or has stepped down with its own entries at the end of its log.
+    boolean hasLed(LogProbe log) {
+        return log.isLeader() || (lastLedTerm != 0 && log.termOf(log.lastIndex()) == lastLedTerm);
+    }
+
     /// Notes the entries of a leader, which sends them before it writes them.
     void announceEntries(LogProbe log) {
         joined = history();

@@ -242,7 +242,7 @@ final class SimulatedMember {
 
     /// See [MemberRecord#announceEntries].
     void announceEntries() {
-        if (running != null && running.log().isLeader()) {
+        if (running != null && data.record().hasLed(running.log())) {
             data.record().announceEntries(running.log());
         }
     }
