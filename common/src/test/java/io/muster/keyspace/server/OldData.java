@@ -31,7 +31,7 @@ public final class OldData {
 
     /// What the releases d5bd19f and 94c3118f left of a member `old` with the user `alice`: `data` after SIGKILL,
     /// `backup` from `etcdctl backup`, `keys.db` from `/v2/snapshot`, and `listing.json`, their sorted listing of
-    // `/app`.
+    /// `/app`.
     public static final String OF_D5BD19F = "muster-d5bd19f.zip";
 
     public static final String OF_94C3118F = "muster-94c3118f.zip";
