@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>keyspace-server</artifactId>
-  <description>One Raft member and its v2 HTTP APIs.</description>
+  <description>One Raft member and its v2 and v3 APIs.</description>
 
   <properties>
     <!-- the simulations need the optimizing compiler -->
@@ -32,6 +32,10 @@
       <artifactId>grpc</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>mvcc</artifactId>
+    </dependency>
+    <dependency>
       <groupId>at.favre.lib</groupId>
       <artifactId>bcrypt</artifactId>
     </dependency>
@@ -45,7 +49,11 @@
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-javalite</artifactId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
     </dependency>
     <dependency>
       <groupId>io.microraft</groupId>
@@ -103,6 +111,12 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>common</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>mvcc</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -62,6 +62,16 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public V3Log v3() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public CompletableFuture<Void> v3InUse() {
+        return new CompletableFuture<>();
+    }
+
+    @Override
     public long id() {
         return parts.membership.self().id();
     }

@@ -41,6 +41,12 @@ public interface MemberView {
     /// The keyspace as this member serves it: writes and linearizable reads go through the group.
     Keyspace keyspace();
 
+    /// The v3 store. The first call loads its classes, so a member that only serves v2 must not make it.
+    V3Log v3();
+
+    /// Completes once this member has v3 data: during its start, or before it applies the first v3 command.
+    CompletableFuture<Void> v3InUse();
+
     /// What this member has of a node and all below it, without asking others and without counting it as a read.
     Outcome look(Key key);
 

@@ -20,6 +20,7 @@ import io.muster.keyspace.server.peer.MemberFigures;
 import io.muster.keyspace.server.raft.DiskReport;
 import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.raft.engine.AppendStats;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.RaftProgress;
@@ -125,6 +126,16 @@ public final class LocalServer implements AutoCloseable, MemberView {
 
     void loseLeader() {
         leaderId = 0;
+    }
+
+    @Override
+    public V3Log v3() {
+        throw new UnsupportedOperationException("this member has only a v2 store");
+    }
+
+    @Override
+    public CompletableFuture<Void> v3InUse() {
+        return new CompletableFuture<>();
     }
 
     @Override

@@ -1,0 +1,55 @@
+package io.muster.keyspace.server.raft;
+
+import com.google.protobuf.Message;
+import io.muster.grpc.log.V3Command;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.Revision;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A member's v3 store behind the Raft log. Every method may be called from any thread, and none blocks. Futures
+/// complete on threads that must not be held, and never exceptionally.
+public interface V3Log {
+    /// The cluster version that v3 commands need.
+    int CLUSTER_VERSION = 3;
+
+    /// Hears of changes on the thread that applies them, in order. It must not block.
+    interface Listener {
+        /// Called after [V3Log#state] and new views include the entry, and before its proposer gets the results.
+        void applied(List<Revision> revisions, MvccState state);
+
+        /// The store was replaced by a later one from a snapshot, without a call of [#applied] for the difference.
+        void replaced(MvccState state);
+    }
+
+    /// Completes once this member has applied the command. After [V3Error#TIMEOUT] it may still be applied, once.
+    CompletableFuture<Result<Message>> propose(V3Command command);
+
+    /// Completes once [#state] and new views include every write that was acknowledged before this call.
+    CompletableFuture<Result<MvccState>> linearize();
+
+    /// Completes at once if this member has been up to date since its start and so has current permissions;
+    /// otherwise as [#linearize].
+    CompletableFuture<Result<MvccState>> caughtUp();
+
+    MvccState state();
+
+    /// Close it soon. Reading it may wait for the disk.
+    MvccView view();
+
+    void subscribe(Listener listener);
+
+    /// The present time by the log's clock, which stamps entries.
+    Instant now();
+
+    /// Completes once this member has deleted all history that it knows to be compacted.
+    CompletableFuture<Void> purged();
+
+    /// Frees the disk space of deleted history, while requests continue. The result is the size afterwards.
+    CompletableFuture<Result<Long>> defragment();
+
+    long diskBytes();
+}

@@ -1,0 +1,73 @@
+package io.muster.keyspace.server.v3.call;
+
+import com.google.protobuf.Message;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.ResponseHeader;
+import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.raft.V3Log;
+import io.muster.keyspace.server.raft.engine.MemberRole;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.Result;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/// What every service needs.
+///
+/// @param scheduler the only source of time and randomness, so that services can be simulated
+/// @param readers runs tasks that may wait for the disk
+public record V3Context(
+        MemberView member,
+        V3Log log,
+        V3Settings settings,
+        Scheduler scheduler,
+        Executor readers,
+        MeterRegistry meters) {
+    /// The identity of the member's own commands.
+    public static final Identity MEMBER = Identity.newBuilder().setRoot(true).build();
+
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(member.clusterId())
+                .setMemberId(member.id())
+                .setRevision(revision)
+                .setRaftTerm(member.status().term())
+                .build();
+    }
+
+    /// The header with the newest applied revision.
+    public ResponseHeader header() {
+        return header(log.state().revision());
+    }
+
+    public boolean isLeader() {
+        return member.status().role() == MemberRole.LEADER;
+    }
+
+    /// Proposes a command. The response's header has only the revision.
+    public <A extends Message> CompletableFuture<Result<A>> propose(
+            V3Command.Builder command, Identity identity, Class<A> response) {
+        if (identity.getSerializedSize() > 0) {
+            command.setIdentity(identity);
+        }
+        if (settings.quotaBytes() > 0) {
+            command.setQuotaBytes(settings.quotaBytes()).setMemberId(member.id());
+        }
+        return log.propose(command.build()).thenApply(result -> result.map(response::cast));
+    }
+
+    /// Reads the store on a thread that may wait for the disk.
+    public <A> CompletableFuture<Result<A>> read(boolean linearizable, Function<MvccView, Result<A>> query) {
+        return (linearizable ? log.linearize() : log.caughtUp())
+                .thenApplyAsync(
+                        ready -> ready.flatMap(_ -> {
+                            try (MvccView view = log.view()) {
+                                return query.apply(view);
+                            }
+                        }),
+                        readers);
+    }
+}

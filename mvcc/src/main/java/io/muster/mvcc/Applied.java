@@ -1,0 +1,12 @@
+package io.muster.mvcc;
+
+import com.google.protobuf.Message;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.Revision;
+import java.util.List;
+
+/// The effect of one log entry.
+///
+/// @param results one for each command. A response's header has only the revision.
+/// @param revisions the revisions that the commands created
+public record Applied(List<Result<Message>> results, List<Revision> revisions) {}

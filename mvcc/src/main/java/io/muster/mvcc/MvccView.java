@@ -1,0 +1,44 @@
+package io.muster.mvcc;
+
+import io.muster.grpc.log.Identity;
+import io.muster.grpc.v3.HashKVResponse;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.TxnRequest;
+import io.muster.grpc.v3.TxnResponse;
+import io.muster.mvcc.api.EventPage;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.ResponseMemory;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.backend.TableReader;
+
+/// The store after one log entry. Its methods may read from disk. A response's header has only the revision.
+public interface MvccView extends AutoCloseable {
+    MvccState state();
+
+    /// The tables, for reading leases.
+    TableReader tables();
+
+    /// Reads a range, if the identity may.
+    ///
+    /// @param memory is asked for the bytes of the response as it grows
+    Result<RangeResponse> range(RangeRequest request, Identity identity, ResponseMemory memory);
+
+    /// Runs a transaction without puts and deletes, if the identity may.
+    Result<TxnResponse> read(TxnRequest request, Identity identity, ResponseMemory memory);
+
+    /// The events of a range from a revision on. One call does bounded work and ends after the revision that exceeds
+    /// `maxBytes`. Permissions are not checked.
+    ///
+    /// @return [V3Error#COMPACTED] if `fromRevision` is below the compaction revision
+    Result<EventPage> events(KeyRange range, long fromRevision, boolean prevKv, long maxBytes);
+
+    /// The hash of the history up to a revision; 0 for the newest.
+    Result<HashKVResponse> hashKv(long revision);
+
+    /// The hash of keys, leases, users and alarms.
+    int hash();
+
+    @Override
+    void close();
+}

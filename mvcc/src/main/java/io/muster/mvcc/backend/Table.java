@@ -1,0 +1,19 @@
+package io.muster.mvcc.backend;
+
+/// The tables of a [Backend]. Their names are part of the stored format.
+public enum Table {
+    /// The applied index, revisions, sizes and alarms.
+    META,
+    /// The newest version of each key, without its value.
+    LATEST,
+    /// The versions of each key, without values.
+    VERSIONS,
+    /// The values, by key and revision.
+    VALUES,
+    /// The keys that each revision changed.
+    REVISIONS,
+    /// Leases, their deadlines and their keys.
+    LEASES,
+    /// Users and roles.
+    AUTH
+}
