@@ -9,11 +9,13 @@ import java.util.List;
 /// @param compactRevision 0 before the first compaction
 /// @param keys the number of keys at `revision`
 /// @param logicalBytes the size that counts against the quota
+/// @param digest a running checksum of all changes of keys
 public record MvccState(
         long appliedIndex,
         long revision,
         long compactRevision,
         long keys,
         long logicalBytes,
+        long digest,
         List<AlarmMember> alarms,
         AuthState auth) {}

@@ -10,14 +10,14 @@ import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
-import io.muster.mvcc.backend.TableReader;
+import io.muster.mvcc.backend.Backend;
 
 /// The store after one log entry. Its methods may read from disk. A response's header has only the revision.
 public interface MvccView extends AutoCloseable {
     MvccState state();
 
-    /// The tables, for reading leases.
-    TableReader tables();
+    /// The tables, for reading leases and for dumps. They are closed with this view.
+    Backend.View tables();
 
     /// Reads a range, if the identity may.
     ///
@@ -30,8 +30,9 @@ public interface MvccView extends AutoCloseable {
     /// The events of a range from a revision on. One call does bounded work and ends after the revision that exceeds
     /// `maxBytes`. Permissions are not checked.
     ///
+    /// @param fromChange 0, or [EventPage#nextChange] of the previous page
     /// @return [V3Error#COMPACTED] if `fromRevision` is below the compaction revision
-    Result<EventPage> events(KeyRange range, long fromRevision, boolean prevKv, long maxBytes);
+    Result<EventPage> events(KeyRange range, long fromRevision, int fromChange, boolean prevKv, long maxBytes);
 
     /// The hash of the history up to a revision; 0 for the newest.
     Result<HashKVResponse> hashKv(long revision);
