@@ -31,6 +31,7 @@ import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
+import io.muster.keyspace.server.v3.V3Runtime;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class KeyspaceServer implements RunningServer {
     private final ServerConfig config;
     private final Membership membership;
     private final Member member;
+    private final V3Runtime v3;
     private final ClientApi api;
     private final Optional<MonitoringPort> monitoring;
     private final Optional<MachineHeartbeat> heartbeat;
@@ -57,11 +59,13 @@ public final class KeyspaceServer implements RunningServer {
             ServerConfig config,
             Membership membership,
             Member member,
+            V3Runtime v3,
             ClientApi api,
             Optional<MonitoringPort> monitoring) {
         this.config = config;
         this.membership = membership;
         this.member = member;
+        this.v3 = v3;
         this.api = api;
         this.monitoring = monitoring;
         this.heartbeat = MachineHeartbeat.begin(
@@ -98,6 +102,7 @@ public final class KeyspaceServer implements RunningServer {
         if (config.dialect() == Dialect.V0_4) {
             MachineRemoval.begin(member);
         }
+        V3Runtime v3 = new V3Runtime(member, config.v3(), meters);
         ClientApi api;
         try {
             api = ClientApi.start(
@@ -108,6 +113,7 @@ public final class KeyspaceServer implements RunningServer {
                     OffsetClock.ofProcess(),
                     meters);
         } catch (RuntimeException e) {
+            v3.close();
             member.close();
             throw e;
         }
@@ -117,10 +123,11 @@ public final class KeyspaceServer implements RunningServer {
             monitoring = startMonitoring(config.addresses().listenMetrics(), tls, api);
         } catch (StartFailure | RuntimeException e) {
             api.close();
+            v3.close();
             member.close();
             throw e;
         }
-        KeyspaceServer server = new KeyspaceServer(config, membership, member, api, monitoring);
+        KeyspaceServer server = new KeyspaceServer(config, membership, member, v3, api, monitoring);
         var _ = member.gone().thenRunAsync(server::stopForGood, afterAMoment());
         return server;
     }
@@ -158,6 +165,7 @@ public final class KeyspaceServer implements RunningServer {
         heartbeat.ifPresent(MachineHeartbeat::close);
         monitoring.ifPresent(MonitoringPort::close);
         api.close();
+        v3.close();
         member.close();
         closed.countDown();
     }

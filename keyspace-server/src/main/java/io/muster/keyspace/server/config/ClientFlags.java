@@ -38,8 +38,7 @@ record ClientFlags(FlagValues values, ServerAddresses addresses, Consumer<String
             return true;
         }
         values.warn((deprecated ? "--v2-deprecation=" + stage : "--enable-v2=false")
-                + " closes the v2 API, and Muster has no v3 API: clients get only health, version and metrics."
-                + " Earlier Muster releases ignored this setting; remove it to serve the v2 API");
+                + " closes the v2 API. Earlier Muster releases ignored this setting; remove it to serve the v2 API");
         return false;
     }
 

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.keyspace.server.raft.RaftSettings;
+import io.muster.keyspace.server.v3.call.V3Settings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class ConfigReader {
         RaftSettings raft = new RaftFlags(values, faults::add).read();
         Retention retention = new Retention(values.count("max-snapshots"), values.count("max-wals"));
         ClientSettings clients = new ClientFlags(values, addresses, faults::add).read();
+        V3Settings v3 = new V3Flags(values, faults::add).read(raft.election());
         if (mode() != ServerMode.PROXY) {
             refuseSharedPorts(addresses);
         }
@@ -64,10 +66,12 @@ final class ConfigReader {
                 values.text("initial-cluster-state").equals("existing"),
                 values.isOn("force-new-cluster"),
                 values.isGiven("enable-v2") && values.isOn("enable-v2"),
+                values.isGiven("enable-v3") && values.isOn("enable-v3"),
                 new DataSettings(
                         location.orElseThrow().dataDir(), location.orElseThrow().walDir(), retention, minFreeBytes),
                 raft,
                 clients,
+                v3,
                 tls,
                 mode(),
                 proxy,

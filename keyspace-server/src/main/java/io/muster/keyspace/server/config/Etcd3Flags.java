@@ -15,8 +15,8 @@ final class Etcd3Flags {
     private static final Kind INTERVAL = new Kind.Interval();
     private static final Kind INTEGER = new Kind.Matching("[+-]?[0-9]{1,19}", "use a whole number");
 
-    private static final String BACKEND = "tunes etcd's v3 storage";
-    private static final String GRPC = "tunes etcd's v3 API";
+    private static final String BACKEND = "tunes etcd's bbolt storage; Muster uses RocksDB";
+    private static final String LEASES = "Muster always stores lease checkpoints";
     private static final String CHECKS = "tunes etcd's checks after v3 compactions; Muster always checks its data";
     private static final String TRACING = "configures etcd's OpenTelemetry tracing";
     private static final String SLOW = "threshold of etcd's warnings about slow v3 requests";
@@ -26,7 +26,7 @@ final class Etcd3Flags {
     private Etcd3Flags() {}
 
     static List<Flag> all() {
-        return Stream.of(checks(), refused(), tuning(), graduated(), experimental())
+        return Stream.of(V3Flags.all(), checks(), refused(), tuning(), graduated(), experimental())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -69,23 +69,9 @@ final class Etcd3Flags {
 
     private static List<Flag> tuning() {
         return List.of(
-                ignored("quota-backend-bytes", INTEGER, BACKEND),
                 ignored("backend-batch-interval", INTERVAL, BACKEND),
                 ignored("backend-batch-limit", INTEGER, BACKEND),
-                ignored("auto-compaction-mode", new Kind.Choice(List.of("periodic", "revision")), BACKEND),
-                ignored(
-                        "auto-compaction-retention",
-                        new Kind.Matching("[0-9]*|" + Kind.Interval.FORM, "use a number, or a duration such as 30m"),
-                        BACKEND),
                 ignored("unsafe-no-fsync", SWITCH, "Muster always calls fsync"),
-                ignored("max-txn-ops", COUNT, GRPC),
-                ignored("max-concurrent-streams", COUNT, GRPC),
-                ignored("grpc-keepalive-min-time", INTERVAL, GRPC),
-                ignored("grpc-keepalive-interval", INTERVAL, GRPC),
-                ignored("grpc-keepalive-timeout", INTERVAL, GRPC),
-                ignored("enable-grpc-gateway", SWITCH, "Muster has no gRPC gateway"),
-                ignored("auth-token-ttl", COUNT, GRPC),
-                ignored("bcrypt-cost", COUNT, "applies to v3 passwords only"),
                 ignored("socket-reuse-port", SWITCH, "Muster never shares a port"),
                 ignored("socket-reuse-address", SWITCH, "Muster always sets SO_REUSEADDR"),
                 ignored("pre-vote", SWITCH, "Muster always uses pre-vote"),
@@ -113,11 +99,9 @@ final class Etcd3Flags {
                         ignored("compaction-sleep-interval", INTERVAL, BACKEND),
                         ignored("memory-mlock", SWITCH, BACKEND),
                         ignored("compact-hash-check-time", INTERVAL, CHECKS),
-                        ignored("watch-progress-notify-interval", INTERVAL, GRPC),
                         ignored("warning-apply-duration", INTERVAL, SLOW),
                         ignored("warning-unary-request-duration", INTERVAL, SLOW),
                         ignored("downgrade-check-time", INTERVAL, "tunes etcd's downgrades"),
-                        ignored("max-learners", INTEGER, RAFT),
                         ignored("snapshot-catchup-entries", COUNT, RAFT),
                         ignored("enable-distributed-tracing", SWITCH, TRACING),
                         ignored("distributed-tracing-address", TEXT, TRACING),
@@ -131,9 +115,9 @@ final class Etcd3Flags {
     private static List<Flag> experimental() {
         return List.of(
                 ignored("experimental-compact-hash-check-enabled", SWITCH, CHECKS),
-                ignored("experimental-enable-lease-checkpoint", SWITCH, GRPC),
-                ignored("experimental-enable-lease-checkpoint-persist", SWITCH, GRPC),
-                ignored("experimental-stop-grpc-service-on-defrag", SWITCH, GRPC),
+                ignored("experimental-enable-lease-checkpoint", SWITCH, LEASES),
+                ignored("experimental-enable-lease-checkpoint-persist", SWITCH, LEASES),
+                ignored("experimental-stop-grpc-service-on-defrag", SWITCH, "defragmentation never blocks"),
                 ignored("experimental-txn-mode-write-with-shared-buffer", SWITCH, BACKEND));
     }
 

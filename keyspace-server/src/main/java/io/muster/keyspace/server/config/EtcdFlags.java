@@ -40,6 +40,7 @@ public final class EtcdFlags {
             "client-timeout",
             "client-cert-allowed-cn",
             "compat",
+            "enable-v3",
             "fleet-lock",
             "max-body-bytes",
             "max-cluster-version",
@@ -90,7 +91,11 @@ public final class EtcdFlags {
                         COUNT,
                         "0",
                         "hold the cluster version to allow a rollback; 0 means latest"),
-                obeyed("max-request-bytes", COUNT, "0", "maximum request body; 0 means 16 MiB, less on a small heap"),
+                obeyed(
+                        "max-request-bytes",
+                        COUNT,
+                        "0",
+                        "maximum request; 0 means 1.5 MiB for v3, and for v2 16 MiB or less on a small heap"),
                 obeyed("max-header-bytes", COUNT, "1048576", "maximum size of request headers"),
                 obeyed("max-body-bytes", COUNT, "0", "maximum total of all request bodies; 0 means 1/16 of the heap"),
                 obeyed("max-connections", COUNT, "20000", "maximum client connections; others get 503 and are closed"),
@@ -197,7 +202,7 @@ public final class EtcdFlags {
                 obeyed("config-file", TEXT, "", "YAML or JSON file that replaces etcd's flags and variables"),
                 obeyed("check-config", SWITCH, "false", "validate flags, certificates and data directory, then exit"),
                 obeyed("version", SWITCH, "false", "print the version and exit"),
-                obeyed("enable-v2", SWITCH, "true", "serve the v2 API; false leaves only health, version and metrics"),
+                obeyed("enable-v2", SWITCH, "true", "serve the v2 API and the console"),
                 obeyed(
                         "v2-deprecation",
                         new Kind.Choice(List.of(

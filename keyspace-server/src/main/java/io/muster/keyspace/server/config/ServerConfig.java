@@ -8,6 +8,7 @@ import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
 import io.muster.keyspace.server.raft.RaftSettings;
+import io.muster.keyspace.server.v3.call.V3Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.Map;
 /// @param joining whether the cluster is already running (`--initial-cluster-state=existing`)
 /// @param forceNewCluster whether to start a cluster of one member from the existing data
 /// @param v2Requested whether `--enable-v2=true` was given, rather than implied
+/// @param v3Requested the same for `--enable-v3=true`
 /// @param clients the settings of the client ports
 /// @param proxy the settings of a proxy
 public record ServerConfig(
@@ -27,9 +29,11 @@ public record ServerConfig(
         boolean joining,
         boolean forceNewCluster,
         boolean v2Requested,
+        boolean v3Requested,
         DataSettings data,
         RaftSettings raft,
         ClientSettings clients,
+        V3Settings v3,
         TlsConfig tls,
         ServerMode mode,
         ProxySettings proxy,

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -56,7 +57,11 @@ public record V3Context(
         if (settings.quotaBytes() > 0) {
             command.setQuotaBytes(settings.quotaBytes()).setMemberId(member.id());
         }
-        return log.propose(command.build()).thenApply(result -> result.map(response::cast));
+        V3Command built = command.build();
+        if (built.getSerializedSize() > settings.maxRequestBytes() && !built.hasLease()) {
+            return CompletableFuture.completedFuture(V3Error.REQUEST_TOO_LARGE.result());
+        }
+        return log.propose(built).thenApply(result -> result.map(response::cast));
     }
 
     /// Reads the store on a thread that may wait for the disk.

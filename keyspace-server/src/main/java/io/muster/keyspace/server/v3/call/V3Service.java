@@ -8,4 +8,7 @@ public interface V3Service {
 
     /// Called about every 100 ms, on one thread. It must not block.
     default void tick() {}
+
+    /// Called when the member stops.
+    default void close() {}
 }

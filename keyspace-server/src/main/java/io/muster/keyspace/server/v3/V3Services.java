@@ -1,0 +1,53 @@
+package io.muster.keyspace.server.v3;
+
+import io.muster.grpc.log.Identity;
+import io.muster.keyspace.server.v3.call.V3Context;
+import io.muster.keyspace.server.v3.call.V3Dispatcher;
+import io.muster.keyspace.server.v3.call.V3Gate;
+import io.muster.keyspace.server.v3.call.V3Method;
+import io.muster.keyspace.server.v3.call.V3Service;
+import io.muster.keyspace.server.v3.kv.AutoCompactor;
+import io.muster.keyspace.server.v3.kv.V3KvService;
+import io.muster.keyspace.server.v3.lease.V3LeaseService;
+import io.muster.mvcc.api.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// All v3 services of one member.
+public final class V3Services {
+    private final List<V3Service> services;
+    private final V3Dispatcher dispatcher;
+
+    public V3Services(V3Context context) {
+        V3Gate gate = (_, _) -> CompletableFuture.completedFuture(Result.of(Identity.getDefaultInstance()));
+        List<V3Service> all = new ArrayList<>();
+        V3KvService kv = new V3KvService(context);
+        all.add(kv);
+        all.add(new AutoCompactor(context));
+
+        V3LeaseService leases = new V3LeaseService(context);
+        all.add(leases);
+
+        this.services = List.copyOf(all);
+        this.dispatcher = new CallAdmission(
+                context,
+                gate,
+                services.stream()
+                        .<V3Method<?, ?>>flatMap(service -> service.methods().stream())
+                        .toList());
+    }
+
+    public V3Dispatcher dispatcher() {
+        return dispatcher;
+    }
+
+    /// Call about every 100 ms, on one thread.
+    public void tick() {
+        services.forEach(V3Service::tick);
+    }
+
+    public void close() {
+        services.forEach(V3Service::close);
+    }
+}
