@@ -39,7 +39,8 @@ record V3Probe(Cluster cluster, Duration timeout) {
     }
 
     List<MemberInfo> members() throws CommandFailure, InterruptedException {
-        return MembersJson.read(get("/v2/members").body());
+        HttpResponse list = get("/v2/members");
+        return MembersJson.read(list.body(), list.header(MembersJson.LEARNERS_HEADER));
     }
 
     Status status() throws CommandFailure, InterruptedException {

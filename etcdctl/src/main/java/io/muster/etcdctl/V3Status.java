@@ -155,7 +155,7 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
                                 member.name(),
                                 String.join(",", member.peerUrls()),
                                 String.join(",", member.clientUrls()),
-                                "false"))
+                                String.valueOf(member.learner())))
                         .toList(),
                 json -> {
                     json.open();
@@ -175,6 +175,9 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
         json.member("peerURLs", member.peerUrls(), JsonWriter::string);
         if (!member.clientUrls().isEmpty()) {
             json.member("clientURLs", member.clientUrls(), JsonWriter::string);
+        }
+        if (member.learner()) {
+            json.member("isLearner").raw("true");
         }
         json.close();
     }
@@ -233,7 +236,7 @@ record V3Status(V3Options options, String format, boolean hex, Terminal terminal
         StringBuilder text = new StringBuilder(unsigned("ID", member.id())).append(quoted("Name", member.name()));
         member.peerUrls().forEach(url -> text.append(quoted("PeerURL", url)));
         member.clientUrls().forEach(url -> text.append(quoted("ClientURL", url)));
-        return text + field("IsLearner", false) + "\n";
+        return text + field("IsLearner", member.learner()) + "\n";
     }
 
     private static String unsigned(String name, long value) {

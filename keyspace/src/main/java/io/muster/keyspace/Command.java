@@ -88,7 +88,7 @@ public sealed interface Command
     /// takes one index, unless it is rejected, and creates no event.
     record ChangeAccess(AccessChange change) implements Command {}
 
-    /// Adds, moves or removes a member. The outcome is a [MembershipOutcome]. This command takes one index,
+    /// Adds, promotes, moves or removes a member. The outcome is a [MembershipOutcome]. This command takes one index,
     /// unless it is rejected, and creates no event.
     ///
     /// @param founders the members before the first change, which the store may not know yet
@@ -96,6 +96,13 @@ public sealed interface Command
     record ChangeMembers(MemberChange change, List<MemberInfo> founders, boolean strict) implements Command {
         public ChangeMembers {
             founders = List.copyOf(founders);
+        }
+
+        @Override
+        public int clusterVersion() {
+            return change instanceof MemberChange.AddLearner || change instanceof MemberChange.Promote
+                    ? 3
+                    : ClusterRecord.FIRST_VERSION;
         }
     }
 

@@ -112,13 +112,16 @@ final class ClusterLock {
         return new CommandFailure(ExitCode.BAD_ARGUMENTS, "Error initializing etcd client: " + reason);
     }
 
-    /// The members and whether each serves clients. An old cluster that cannot tell has none.
+    /// The voters and whether each serves clients. An old cluster that cannot tell has none.
     private Quorum quorum(boolean isThis) throws CommandFailure {
         HttpResponse answer = ask(HttpRequest.get("/v2/members"));
         List<Quorum.Member> members = new ArrayList<>();
         if (answer.status() == 200) {
             var health = new MemberHealth(cluster);
-            for (MemberInfo member : MembersJson.read(answer.body())) {
+            for (MemberInfo member : MembersJson.read(answer.body(), answer.header(MembersJson.LEARNERS_HEADER))) {
+                if (member.learner()) {
+                    continue;
+                }
                 members.add(new Quorum.Member(
                         member.hexId(),
                         member.name().isEmpty() ? member.hexId() : member.name(),

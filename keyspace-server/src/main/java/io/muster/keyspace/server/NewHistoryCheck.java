@@ -28,7 +28,7 @@ final class NewHistoryCheck {
     private static final Duration BOOT_TIME = Duration.ofSeconds(30);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    private record Peer(List<String> urls, RunningCluster cluster) {}
+    private record Peer(long id, List<String> urls, RunningCluster cluster) {}
 
     private NewHistoryCheck() {}
 
@@ -63,12 +63,25 @@ final class NewHistoryCheck {
                     + ". To join it, remove the flag, run etcdctl member add and start with an empty data directory."
                     + " To replace its data with this member's, stop it first");
         }
-        if (!running.isEmpty() && 2 * (running.size() + 1) > identity.members().size()) {
+        if (!running.isEmpty() && haveQuorum(identity, running)) {
             throw new StartFailure(refused + " has a quorum with this member and the members running on "
                     + describe(running)
                     + ". To rejoin them, remove --force-new-cluster and ETCD_FORCE_NEW_CLUSTER. To replace their"
                     + " data with this member's, stop them first");
         }
+    }
+
+    // The data directory's list of members does not mark learners, but the running members do.
+    private static boolean haveQuorum(MemberIdentity identity, List<Peer> running) {
+        List<Long> voters = identity.members().stream()
+                .map(MemberInfo::id)
+                .filter(id -> !running.stream().allMatch(peer -> peer.cluster()
+                        .member(id)
+                        .filter(MemberInfo::learner)
+                        .isPresent()))
+                .toList();
+        long others = running.stream().map(Peer::id).filter(voters::contains).count();
+        return others > 0 && 2 * (others + (voters.contains(identity.memberId()) ? 1 : 0)) > voters.size();
     }
 
     /// Checks the first start from a restored snapshot, where the links cannot compare histories: a cluster at
@@ -116,7 +129,7 @@ final class NewHistoryCheck {
         return RunningCluster.askTwice(http, member.peerUrls(), log)
                 .filter(cluster -> cluster.clusterId() == clusterId)
                 .filter(cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted))
-                .map(cluster -> new Peer(member.peerUrls(), cluster));
+                .map(cluster -> new Peer(member.id(), member.peerUrls(), cluster));
     }
 
     private static String describe(List<Peer> peers) {

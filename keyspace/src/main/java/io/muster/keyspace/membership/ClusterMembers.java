@@ -15,6 +15,9 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
     public static final ClusterMembers NONE = new ClusterMembers(
             TreePMap.<Long, MemberInfo>empty(Long::compareUnsigned), TreePSet.<Long>empty(Long::compareUnsigned));
 
+    /// The Raft engine accepts no more members without a vote. A new voter is one of them until it has caught up.
+    public static final int LEARNERS_MAX = 2;
+
     /// The decision on a change.
     ///
     /// @param members the members after the decision; unchanged if the change is rejected
@@ -50,7 +53,8 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
         return with(
                 known == null
                         ? member
-                        : new MemberInfo(member.id(), member.name(), known.peerUrls(), member.clientUrls()));
+                        : new MemberInfo(
+                                member.id(), member.name(), known.peerUrls(), member.clientUrls(), known.learner()));
     }
 
     /// Decides on a change.
@@ -58,7 +62,10 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
     /// @param strict whether to reject a change that could cost the cluster its quorum
     public Ruling decide(MemberChange change, boolean strict) {
         return switch (change) {
-            case MemberChange.Add add -> add(add.member(), strict);
+            case MemberChange.Add add -> add(add.member(), LEARNERS_MAX, strict);
+            case MemberChange.AddLearner add ->
+                add(add.member().withLearner(true), Math.min(add.limit(), LEARNERS_MAX), false);
+            case MemberChange.Promote promote -> promote(promote.id(), strict);
             case MemberChange.Move move -> move(move);
             case MemberChange.Remove remove -> remove(remove.id(), strict);
             case MemberChange.KeepOnly keep -> keepOnly(keep.id());
@@ -69,21 +76,49 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
         return Optional.ofNullable(present.get(id));
     }
 
-    private Ruling add(MemberInfo member, boolean strict) {
+    /// The IDs of the learners, in order.
+    public List<Long> learners() {
+        return present.values().stream()
+                .filter(MemberInfo::learner)
+                .map(MemberInfo::id)
+                .toList();
+    }
+
+    private Ruling add(MemberInfo member, int learnerLimit, boolean strict) {
         if (removed.contains(member.id()) || present.containsKey(member.id())) {
             return refused(MemberVerdict.ID_TAKEN);
         }
         if (isTaken(member.peerUrls(), member.id())) {
             return refused(MemberVerdict.PEER_URL_TAKEN);
         }
+        if (learners().size() >= learnerLimit) {
+            return refused(MemberVerdict.TOO_MANY_LEARNERS);
+        }
         long started = started(0);
-        int after = present.size() + 1;
+        int after = voters() + 1;
         // A single member may always get a second one, because data is restored in this way.
         boolean company = started == 1 && after == 2;
         if (strict && !company && started < after / 2 + 1) {
             return refused(MemberVerdict.TOO_FEW_STARTED);
         }
         return new Ruling(with(member), MemberVerdict.DONE);
+    }
+
+    private Ruling promote(long id, boolean strict) {
+        MemberInfo known = present.get(id);
+        if (known == null) {
+            return refused(absence(id));
+        }
+        if (!known.learner()) {
+            return refused(MemberVerdict.NOT_A_LEARNER);
+        }
+        if (known.name().isEmpty()) {
+            return refused(MemberVerdict.LEARNER_NOT_READY);
+        }
+        if (strict && started(0) + 1 < (voters() + 1) / 2 + 1) {
+            return refused(MemberVerdict.TOO_FEW_STARTED);
+        }
+        return new Ruling(with(known.withLearner(false)), MemberVerdict.DONE);
     }
 
     private Ruling move(MemberChange.Move move) {
@@ -95,16 +130,18 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
             return refused(MemberVerdict.PEER_URL_TAKEN);
         }
         return new Ruling(
-                with(new MemberInfo(known.id(), known.name(), move.peerUrls(), known.clientUrls())),
+                with(new MemberInfo(known.id(), known.name(), move.peerUrls(), known.clientUrls(), known.learner())),
                 MemberVerdict.DONE);
     }
 
     private Ruling remove(long id, boolean strict) {
-        if (!present.containsKey(id)) {
+        MemberInfo known = present.get(id);
+        if (known == null) {
             return refused(absence(id));
         }
-        int after = present.size() - 1;
-        if (strict && started(id) < after / 2 + 1) {
+        int after = voters() - 1;
+        boolean onlyLearnersLeft = after == 0 && present.size() > 1;
+        if (!known.learner() && (onlyLearnersLeft || (strict && started(id) < after / 2 + 1))) {
             return refused(MemberVerdict.TOO_FEW_STARTED);
         }
         return new Ruling(new ClusterMembers(present.minus(id), removed.plus(id)), MemberVerdict.DONE);
@@ -117,17 +154,24 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
         }
         List<Long> others =
                 present.keySet().stream().filter(other -> other != id).toList();
-        return new Ruling(of(List.of(kept), List.copyOf(removed.plusAll(others))), MemberVerdict.DONE);
+        return new Ruling(
+                of(List.of(kept.withLearner(false)), List.copyOf(removed.plusAll(others))), MemberVerdict.DONE);
     }
 
     private MemberVerdict absence(long id) {
         return removed.contains(id) ? MemberVerdict.REMOVED : MemberVerdict.UNKNOWN;
     }
 
-    // A member with a published name has been started.
+    private int voters() {
+        return present.size() - learners().size();
+    }
+
+    // Counts voters. A member with a published name has been started.
     private long started(long without) {
         return present.values().stream()
-                .filter(member -> member.id() != without && !member.name().isEmpty())
+                .filter(member -> member.id() != without
+                        && !member.learner()
+                        && !member.name().isEmpty())
                 .count();
     }
 

@@ -9,6 +9,14 @@ public sealed interface MemberChange {
     /// @param member with its peer URLs; it publishes its name and client URLs itself
     record Add(MemberInfo member) implements MemberChange {}
 
+    /// Adds a member that does not vote until it is promoted.
+    ///
+    /// @param limit the proposer's `--max-learners`, so that all members decide equally
+    record AddLearner(MemberInfo member, int limit) implements MemberChange {}
+
+    /// Makes a voter of a learner that has been started.
+    record Promote(long id) implements MemberChange {}
+
     /// Changes the peer URLs of a member.
     record Move(long id, List<String> peerUrls) implements MemberChange {
         public Move {

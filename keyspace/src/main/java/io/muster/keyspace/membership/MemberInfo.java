@@ -8,10 +8,20 @@ import java.util.List;
 /// @param name empty until the member has published itself
 /// @param peerUrls the addresses for other members
 /// @param clientUrls the addresses for clients; empty until the member has published itself
-public record MemberInfo(long id, String name, List<String> peerUrls, List<String> clientUrls) {
+/// @param learner whether it gets the log without a vote, until it is promoted
+public record MemberInfo(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
     public MemberInfo {
         peerUrls = List.copyOf(peerUrls);
         clientUrls = List.copyOf(clientUrls);
+    }
+
+    /// A member that is not a learner.
+    public MemberInfo(long id, String name, List<String> peerUrls, List<String> clientUrls) {
+        this(id, name, peerUrls, clientUrls, false);
+    }
+
+    public MemberInfo withLearner(boolean isLearner) {
+        return new MemberInfo(id, name, peerUrls, clientUrls, isLearner);
     }
 
     /// The id in the protocol's form.

@@ -11,6 +11,12 @@ public enum MemberVerdict {
     UNKNOWN,
     /// The member has been removed.
     REMOVED,
-    /// Rejected by `--strict-reconfig-check`, because fewer members than a quorum would be running.
-    TOO_FEW_STARTED
+    /// Only learners would be left or, with `--strict-reconfig-check`, fewer voters than a quorum would be running.
+    TOO_FEW_STARTED,
+    /// The cluster has as many learners as it may have.
+    TOO_MANY_LEARNERS,
+    /// The member to promote is not a learner.
+    NOT_A_LEARNER,
+    /// The learner has not been started, or is not in sync with the leader.
+    LEARNER_NOT_READY
 }

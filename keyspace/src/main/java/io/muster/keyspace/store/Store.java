@@ -282,7 +282,7 @@ public final class Store {
             settle(
                     members,
                     switch (change.change()) {
-                        case MemberChange.Add _ -> s.root;
+                        case MemberChange.Add _, MemberChange.AddLearner _, MemberChange.Promote _ -> s.root;
                         case MemberChange.Move move ->
                             members.member(move.id()).map(machines()::with).orElse(s.root);
                         case MemberChange.Remove remove ->

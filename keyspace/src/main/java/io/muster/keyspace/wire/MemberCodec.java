@@ -12,9 +12,12 @@ final class MemberCodec {
     private static final int MOVE = 2;
     private static final int REMOVE = 3;
     private static final int KEEP_ONLY = 4;
+    private static final int ADD_LEARNER = 5;
+    private static final int PROMOTE = 6;
 
     private MemberCodec() {}
 
+    /// Omits whether the member is a learner: the command tells, or a snapshot's list of learners.
     static void write(ByteWriter out, MemberInfo member) {
         out.number(member.id())
                 .string(member.name())
@@ -38,6 +41,11 @@ final class MemberCodec {
     static void writeChange(ByteWriter out, Command.ChangeMembers command) {
         switch (command.change()) {
             case MemberChange.Add c -> write(out.octet(ADD), c.member());
+            case MemberChange.AddLearner c -> {
+                write(out.octet(ADD_LEARNER), c.member());
+                out.signed(c.limit());
+            }
+            case MemberChange.Promote c -> out.octet(PROMOTE).number(c.id());
             case MemberChange.Move c -> out.octet(MOVE).number(c.id()).list(c.peerUrls(), ByteWriter::string);
             case MemberChange.Remove c -> out.octet(REMOVE).number(c.id());
             case MemberChange.KeepOnly c -> out.octet(KEEP_ONLY).number(c.id());
@@ -50,6 +58,8 @@ final class MemberCodec {
         MemberChange change =
                 switch (kind) {
                     case ADD -> new MemberChange.Add(read(in));
+                    case ADD_LEARNER -> new MemberChange.AddLearner(read(in), (int) in.signed());
+                    case PROMOTE -> new MemberChange.Promote(in.number());
                     case MOVE -> new MemberChange.Move(in.number(), in.list(ByteReader::string));
                     case REMOVE -> new MemberChange.Remove(in.number());
                     case KEEP_ONLY -> new MemberChange.KeepOnly(in.number());

@@ -8,6 +8,9 @@ import java.util.List;
 
 /// The bodies of `/v2/members`: the whole list, or one member.
 public final class MembersJson {
+    /// The response header with the IDs of the learners, if there are any. The body, like etcd's, does not mark them.
+    public static final String LEARNERS_HEADER = "x-muster-learners";
+
     private MembersJson() {}
 
     /// The whole list, including its newline.
@@ -49,6 +52,14 @@ public final class MembersJson {
             }
         });
         return members;
+    }
+
+    /// Reads the whole list, and marks the members that the value of [#LEARNERS_HEADER] names.
+    public static List<MemberInfo> read(byte[] body, String learners) {
+        List<String> ids = List.of(learners.split(",", -1));
+        return read(body).stream()
+                .map(member -> member.withLearner(ids.contains(member.hexId())))
+                .toList();
     }
 
     /// Reads a single member.

@@ -28,6 +28,9 @@ public final class SnapshotCodec {
     /// The format of cluster version 2, which starts with the [ClusterRecord].
     private static final int WITH_CLUSTER = 4;
 
+    /// The format of a cluster that has learners. Their IDs come last.
+    private static final int WITH_LEARNERS = 5;
+
     private static final int PIECE = 1 << 16;
 
     private SnapshotCodec() {}
@@ -55,10 +58,11 @@ public final class SnapshotCodec {
     }
 
     private static void write(ByteWriter out, StoreImage image) {
-        if (image.cluster().equals(ClusterRecord.INITIAL)) {
+        List<Long> learners = image.members().learners();
+        if (image.cluster().equals(ClusterRecord.INITIAL) && learners.isEmpty()) {
             out.octet(VERSION);
         } else {
-            ClusterCodec.write(out.octet(WITH_CLUSTER), image.cluster());
+            ClusterCodec.write(out.octet(learners.isEmpty() ? WITH_CLUSTER : WITH_LEARNERS), image.cluster());
         }
         out.number(image.index()).instant(image.logTime());
         TreeCodec.write(out, image.root());
@@ -66,10 +70,13 @@ public final class SnapshotCodec {
         out.list(image.history(), EventCodec::writeSlot);
         AccessCodec.write(out, image.access());
         out.list(List.copyOf(image.members().removed()), ByteWriter::number);
+        if (!learners.isEmpty()) {
+            out.list(learners, ByteWriter::number);
+        }
     }
 
     static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, WITH_CLUSTER);
+        int version = in.version(WITHOUT_ACCESS, WITH_LEARNERS);
         ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
@@ -78,6 +85,12 @@ public final class SnapshotCodec {
         List<HistorySlot> history = readHistory(in);
         Access access = version == WITHOUT_ACCESS ? Access.NONE : AccessCodec.read(in);
         List<Long> removed = version <= WITHOUT_REMOVED ? List.of() : in.list(ByteReader::number);
+        if (version >= WITH_LEARNERS) {
+            List<Long> learners = in.list(ByteReader::number);
+            present = present.stream()
+                    .map(member -> member.withLearner(learners.contains(member.id())))
+                    .toList();
+        }
         var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();
         if (image.index() < 0 || !isHistoryOf(image)) {

@@ -46,6 +46,7 @@ public final class StoreDigest {
         out.list(List.copyOf(members.present().values()), MemberCodec::write);
         out.list(List.copyOf(members.removed()), ByteWriter::number);
         AccessCodec.write(out, access);
+        members.learners().forEach(out::number);
         out.drainTo(crc::update);
         return crc.getValue();
     }

@@ -169,6 +169,8 @@ final class NaiveKeyspace {
     private static long id(MemberChange change) {
         return switch (change) {
             case MemberChange.Add add -> add.member().id();
+            case MemberChange.AddLearner add -> add.member().id();
+            case MemberChange.Promote promote -> promote.id();
             case MemberChange.Move move -> move.id();
             case MemberChange.Remove remove -> remove.id();
             case MemberChange.KeepOnly keep -> keep.id();

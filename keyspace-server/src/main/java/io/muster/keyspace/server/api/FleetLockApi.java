@@ -172,6 +172,7 @@ final class FleetLockApi {
 
     private Quorum quorum(List<MemberInfo> members, Set<Long> here) {
         return new Quorum(members.stream()
+                .filter(each -> !each.learner())
                 .map(each -> new Quorum.Member(
                         each.hexId(),
                         each.name().isEmpty() ? each.hexId() : each.name(),

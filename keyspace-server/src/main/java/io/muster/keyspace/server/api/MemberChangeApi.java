@@ -87,8 +87,9 @@ final class MemberChangeApi {
                     broken(context);
                 }
             }
+            case TOO_MANY_LEARNERS -> Routes.message(context, 409, "Too many learners; promote or remove one first");
             // etcd writes the reason only to its log.
-            case TOO_FEW_STARTED, DONE -> broken(context);
+            case TOO_FEW_STARTED, NOT_A_LEARNER, LEARNER_NOT_READY, DONE -> broken(context);
         }
     }
 

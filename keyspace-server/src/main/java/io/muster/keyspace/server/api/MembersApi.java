@@ -49,17 +49,25 @@ final class MembersApi {
 
     private void list(Context context, String below) {
         switch (below) {
-            case "" ->
-                json(
-                        context,
-                        MembersJson.write(
-                                member.members().stream().sorted(BY_PEER_URL).toList()));
+            case "" -> all(context);
             case "leader" ->
                 leader().ifPresentOrElse(
                                 found -> json(context, MembersJson.write(found)),
                                 () -> Routes.message(context, 503, "During election"));
             default -> Routes.message(context, 404, "Not found");
         }
+    }
+
+    private void all(Context context) {
+        List<MemberInfo> members = member.members().stream().sorted(BY_PEER_URL).toList();
+        List<String> learners = members.stream()
+                .filter(MemberInfo::learner)
+                .map(MemberInfo::hexId)
+                .toList();
+        if (!learners.isEmpty()) {
+            context.header(MembersJson.LEARNERS_HEADER, String.join(",", learners));
+        }
+        json(context, MembersJson.write(members));
     }
 
     private Optional<MemberInfo> leader() {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 
 /// The check of the addresses that a request gives a member. It has the order and the words of etcd, which
 /// parses them with Go's `net/url`.
-final class PeerUrlCheck {
+public final class PeerUrlCheck {
     private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x1f\\x7f]");
     private static final Pattern SCHEME = Pattern.compile("([a-zA-Z][a-zA-Z0-9+.-]*):(.*)");
     private static final Pattern AUTHORITY = Pattern.compile("//(?:[^/?#]*@)?([^/?#@]*)([^?#]*).*");
@@ -21,7 +21,7 @@ final class PeerUrlCheck {
     /// The addresses in order, without surrounding spaces.
     ///
     /// @throws IllegalArgumentException with the message of the response
-    static List<String> check(List<String> given, Dialect dialect) {
+    public static List<String> check(List<String> given, Dialect dialect) {
         if (given.isEmpty()) {
             throw new IllegalArgumentException("no valid URLs given");
         }

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 final class ProbesApi {
     private static final List<Check> LIVE = List.of(Check.SERIALIZABLE_READ);
     private static final List<Check> READY =
-            List.of(Check.DATA_CORRUPTION, Check.SERIALIZABLE_READ, Check.LINEARIZABLE_READ);
+            List.of(Check.DATA_CORRUPTION, Check.SERIALIZABLE_READ, Check.LINEARIZABLE_READ, Check.NON_LEARNER);
 
     private final QuorumProbe quorum;
 
@@ -21,7 +21,8 @@ final class ProbesApi {
     private enum Check {
         DATA_CORRUPTION,
         SERIALIZABLE_READ,
-        LINEARIZABLE_READ;
+        LINEARIZABLE_READ,
+        NON_LEARNER;
 
         String word() {
             return name().toLowerCase(Locale.ROOT);
@@ -82,6 +83,8 @@ final class ProbesApi {
         return switch (check) {
             case DATA_CORRUPTION -> CompletableFuture.completedFuture(quorum.corruption());
             case SERIALIZABLE_READ -> CompletableFuture.completedFuture(quorum.hang());
+            case NON_LEARNER ->
+                CompletableFuture.completedFuture(quorum.member().isLearner() ? "not supported for learner" : "");
             case LINEARIZABLE_READ ->
                 quorum.hasLeader()
                         ? quorum.agrees().thenApply(agreed -> agreed ? "" : "the members do not agree in time")

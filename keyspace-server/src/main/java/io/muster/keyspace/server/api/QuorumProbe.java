@@ -8,13 +8,13 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Checks that this member makes progress and that the cluster has a quorum.
 record QuorumProbe(MemberView member) {
     private static final long WAIT_MILLIS = 2_000;
-    private static final Duration STALL_MAX = Duration.ofSeconds(30);
 
     /// A linearizable read that needs little more than a quorum. The key is not expected to exist; any
     /// outcome but a timeout counts as success.
@@ -23,7 +23,7 @@ record QuorumProbe(MemberView member) {
     /// Why this member needs a restart; empty when it does not.
     String hang() {
         Duration stall = member.engineStall();
-        return stall.compareTo(STALL_MAX) < 0
+        return stall.compareTo(MemberView.STALL_MAX) < 0
                 ? ""
                 : "the Raft engine has made no progress for " + stall.toSeconds() + " s";
     }
@@ -31,7 +31,15 @@ record QuorumProbe(MemberView member) {
     /// Why this member's data may be wrong; empty when nothing suggests it.
     String corruption() {
         Divergence divergence = member.divergence();
-        return divergence.inDoubt() ? divergence.trouble() : "";
+        if (divergence.inDoubt()) {
+            return divergence.trouble();
+        }
+        return alarms().contains("CORRUPT") ? "alarm activated: CORRUPT" : "";
+    }
+
+    /// The names of the v3 store's active alarms.
+    List<String> alarms() {
+        return member.v3InUse().isDone() ? ActiveAlarms.of(member) : List.of();
     }
 
     boolean hasLeader() {

@@ -7,7 +7,9 @@ import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.HealthJson;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// The API of a member's health and version: `/health` and `/version`. Source: `admin_guide.md` of etcd 2.3.
 final class StatusApi {
@@ -50,13 +52,18 @@ final class StatusApi {
     private void answerHealth(Context context, boolean agreed) {
         String hang = quorum.hang();
         Divergence divergence = member.divergence();
-        boolean inDoubt =
-                divergence.inDoubt() && !context.queryParams("exclude").contains("CORRUPT");
+        List<String> excluded = context.queryParams("exclude");
+        String alarm = Stream.concat(
+                        divergence.inDoubt() ? Stream.of("CORRUPT") : Stream.empty(), quorum.alarms().stream())
+                .filter(name -> !excluded.contains(name))
+                .findFirst()
+                .orElse("");
+        boolean refuses = member.disk().refusal() != null && !excluded.contains("NOSPACE");
         String diverged = divergence.trouble();
         String reason = !hang.isEmpty()
                 ? hang
-                : inDoubt ? "ALARM CORRUPT" : member.disk().trouble();
-        boolean healthy = agreed && hang.isEmpty() && !inDoubt && member.disk().refusal() == null;
+                : !alarm.isEmpty() ? "ALARM " + alarm : member.disk().trouble();
+        boolean healthy = agreed && hang.isEmpty() && alarm.isEmpty() && !refuses;
         if (!reason.isEmpty() || !diverged.isEmpty()) {
             // The first use of Context#json loads so many classes that a busy member misses etcdctl's timeout.
             context.status(healthy ? 200 : 503)

@@ -87,7 +87,8 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
             if (!sorted(known).equals(sorted(there.get(i)))) {
                 throw new IllegalArgumentException("unmatched member while checking PeerURLs");
             }
-            identified.add(new MemberInfo(known.id(), there.get(i).name(), known.peerUrls(), known.clientUrls()));
+            identified.add(new MemberInfo(
+                    known.id(), there.get(i).name(), known.peerUrls(), known.clientUrls(), known.learner()));
         }
         return List.copyOf(identified);
     }
@@ -142,6 +143,7 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
         String name = "";
         List<String> peerUrls = List.of();
         List<String> clientUrls = List.of();
+        boolean learner = false;
         while (json.nextToken() == JsonToken.FIELD_NAME) {
             String field = json.currentName();
             json.nextToken();
@@ -150,10 +152,11 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
                 case "name" -> name = json.getText();
                 case "peerURLs" -> peerUrls = strings(json);
                 case "clientURLs" -> clientUrls = strings(json);
+                case "isLearner" -> learner = json.currentToken() == JsonToken.VALUE_TRUE;
                 default -> json.skipChildren();
             }
         }
-        return new MemberInfo(id, name, peerUrls, clientUrls);
+        return new MemberInfo(id, name, peerUrls, clientUrls, learner);
     }
 
     private static List<String> strings(JsonParser json) throws IOException {

@@ -45,8 +45,10 @@ record ClusterPart(
     }
 
     private static State availability(List<MemberRow> members, boolean hasLeader) {
-        int all = members.size();
-        int answering = (int) members.stream().filter(MemberRow::answers).count();
+        List<MemberRow> voters =
+                members.stream().filter(member -> !member.learner()).toList();
+        int all = voters.size();
+        int answering = (int) voters.stream().filter(MemberRow::answers).count();
         int needed = all / 2 + 1;
         if (!hasLeader) {
             return leaderless(all, answering, needed);

@@ -15,6 +15,7 @@ record MemberRow(
         String name,
         List<String> urls,
         boolean leads,
+        boolean learner,
         boolean answers,
         @Nullable Shown figures,
         String trouble) {
@@ -41,6 +42,7 @@ record MemberRow(
                 member.name().isEmpty() ? member.hexId() : member.name(),
                 member.clientUrls().isEmpty() ? member.peerUrls() : member.clientUrls(),
                 leads,
+                member.learner(),
                 answers,
                 figures == null ? null : Shown.of(figures, latest),
                 trouble(member, answers, figures));
@@ -48,7 +50,7 @@ record MemberRow(
 
     /// This row with a problem that outranks its own, if there is one.
     MemberRow withTrouble(String worse) {
-        return worse.isEmpty() ? this : new MemberRow(id, name, urls, leads, answers, figures, worse);
+        return worse.isEmpty() ? this : new MemberRow(id, name, urls, leads, learner, answers, figures, worse);
     }
 
     private static String trouble(MemberInfo member, boolean answers, @Nullable MemberFigures figures) {

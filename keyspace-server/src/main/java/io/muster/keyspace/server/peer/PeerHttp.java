@@ -112,6 +112,9 @@ final class PeerHttp extends EntryHandler {
             out.writeFieldName("id");
             out.writeNumber(Long.toUnsignedString(member.id()));
             writeList(out, "peerURLs", member.peerUrls());
+            if (member.learner()) {
+                out.writeBooleanField("isLearner", true);
+            }
             if (!member.name().isEmpty()) {
                 out.writeStringField("name", member.name());
             }

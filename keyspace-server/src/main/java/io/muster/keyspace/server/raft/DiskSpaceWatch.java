@@ -8,6 +8,7 @@ import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.raft.engine.FrameKind;
+import io.muster.keyspace.server.raft.engine.Group;
 import io.muster.keyspace.server.raft.engine.Outbox;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +42,7 @@ final class DiskSpaceWatch implements AutoCloseable {
     private final long self;
     private final Storage storage;
     private final long wantedBytes;
-    private final Supplier<Set<Long>> members;
+    private final Supplier<Group> group;
     private final Outbox outbox;
     private final Runnable onLook;
     private final Failure onThisMember;
@@ -51,13 +52,12 @@ final class DiskSpaceWatch implements AutoCloseable {
     private volatile @Nullable Failure refusal;
 
     /// @param wantedBytes the free space to keep; 0 for the size of the next segment and snapshot
-    /// @param members all members, including this one
     /// @param onLook called after each look
     DiskSpaceWatch(
             long self,
             Storage storage,
             long wantedBytes,
-            Supplier<Set<Long>> members,
+            Supplier<Group> group,
             Outbox outbox,
             Scheduler scheduler,
             Runnable onLook) {
@@ -65,7 +65,7 @@ final class DiskSpaceWatch implements AutoCloseable {
         this.self = self;
         this.storage = storage;
         this.wantedBytes = wantedBytes;
-        this.members = members;
+        this.group = group;
         this.outbox = outbox;
         this.onLook = onLook;
         this.onThisMember = new Failure(
@@ -121,10 +121,10 @@ final class DiskSpaceWatch implements AutoCloseable {
         storage.freeSpace().look(wanted);
         if (isShort()) {
             storage.pruneToWhatIsNeeded();
-            members.get().forEach(this::tell);
+            group.get().members().forEach(this::tell);
         }
         Failure before = refusal;
-        refusal = isShort() ? onThisMember : shortMembers() > (members.get().size() - 1) / 2 ? ON_MOST_MEMBERS : null;
+        refusal = isShort() ? onThisMember : areMostVotersShort() ? ON_MOST_MEMBERS : null;
         Failure now = refusal;
         if (before == null && now != null) {
             LOG.warn(
@@ -140,8 +140,9 @@ final class DiskSpaceWatch implements AutoCloseable {
         onLook.run();
     }
 
-    private long shortMembers() {
-        return members.get().stream().filter(this::isShort).count();
+    private boolean areMostVotersShort() {
+        Set<Long> voters = group.get().voters();
+        return voters.stream().filter(this::isShort).count() > (voters.size() - 1) / 2;
     }
 
     private void tell(long member) {

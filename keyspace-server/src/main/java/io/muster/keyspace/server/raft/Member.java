@@ -112,6 +112,16 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public boolean isLearner() {
+        return parts.isLearner();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOver(long voter) {
+        return parts.engine.handOver(member -> member == voter);
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> change(MemberChange change) {
         return parts.change(change);
     }

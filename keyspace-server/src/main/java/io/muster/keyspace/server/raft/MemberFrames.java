@@ -11,7 +11,8 @@ record MemberFrames(
         ReplicatedKeyspace keyspace,
         DataChecks checks,
         DiskSpaceWatch space,
-        MemoryWatch memory) {
+        MemoryWatch memory,
+        LearnerSync learners) {
     /// @throws IllegalArgumentException when the frame is malformed
     void receive(long from, ByteBuffer frame) {
         try {
@@ -21,6 +22,8 @@ record MemberFrames(
                 case FrameKind.SLOW_DISK_HEARTBEAT -> engine.receiveHeartbeat(from, frame.getInt());
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
                 case FrameKind.CHECKSUM -> checks.received(from, frame);
+                case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());
+                case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
                 default -> keyspace.receive(from, kind, frame);
             }
         } catch (BufferUnderflowException e) {

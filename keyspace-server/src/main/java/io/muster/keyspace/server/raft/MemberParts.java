@@ -4,15 +4,15 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
-import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.peer.MemberFigures;
 import io.muster.keyspace.server.peer.PeerFigures;
 import io.muster.keyspace.server.peer.PeerSettings;
+import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.engine.AppendMeter;
 import io.muster.keyspace.server.raft.engine.EngineSettings;
 import io.muster.keyspace.server.raft.engine.MemberRole;
@@ -46,7 +46,8 @@ final class MemberParts {
     private final ExpiryTimer expiry;
     final KnownMembers known;
     private final Reconfiguration reconfiguration;
-    private final PendingRemovals removals;
+    private final PendingGroupChanges groupChanges;
+    private final LearnerSync learners;
     final PeerFigures figures;
     private final VersionRaiser versions;
     private final VersionGuard versionGuard;
@@ -73,13 +74,7 @@ final class MemberParts {
         this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, keyspace, scheduler, machine.halt());
         this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
         this.space = new DiskSpaceWatch(
-                self,
-                storage,
-                settings.data().minFreeBytes(),
-                () -> engine.group().members(),
-                links,
-                scheduler,
-                this::afterLookAtSpace);
+                self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
         this.memory = new MemoryWatch(
                 self,
                 machine.heap(),
@@ -98,6 +93,8 @@ final class MemberParts {
             keyspace.knows(settings.written().takeFor(storage));
         }
         new RaftMeters(self, engine, keyspace).bindTo(meters);
+        ProcessMeters.gauge(
+                "etcd_server_is_learner", "1 while this member is a learner.", () -> isLearner() ? 1 : 0, meters);
         new DiskMeters(this::disk).bindTo(meters);
         memory.bindTo(meters);
         checks.bindTo(meters);
@@ -120,7 +117,8 @@ final class MemberParts {
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
         this.tracker = new MemberTracker(store, engine, links, known, storage);
         this.figures = new PeerFigures(settings.peerPort().calling());
-        this.removals = new PendingRemovals(engine::group, patience, scheduler);
+        this.groupChanges = new PendingGroupChanges(engine::group, patience, scheduler);
+        this.learners = new LearnerSync(engine, links, store, keyspace, election, patience, scheduler);
         this.reconfiguration = new Reconfiguration(
                 self, engine, store::members, known::members, links::isConnected, known::thisMemberIsGone);
         links.open(
@@ -131,7 +129,7 @@ final class MemberParts {
                         histories,
                         engine,
                         store,
-                        new MemberFrames(engine, keyspace, checks, space, memory)::receive),
+                        new MemberFrames(engine, keyspace, checks, space, memory, learners)::receive),
                 meters);
         CompletableFuture<Void> started = engine.start();
         while (!scheduler.await(started, election)) {
@@ -163,17 +161,32 @@ final class MemberParts {
     }
 
     CompletableFuture<CommandOutcome> propose(MemberChange change) {
-        CompletableFuture<CommandOutcome> decision =
-                keyspace.propose(new Command.ChangeMembers(change, known.born(), settings.strictReconfigCheck()));
-        if (change instanceof MemberChange.Remove remove
-                && remove.id() == membership.self().id()) {
-            return removals.ofSelf(decision, known.gone());
-        }
-        return decision.thenCompose(outcome -> change instanceof MemberChange.Remove remove
-                        && outcome instanceof MembershipOutcome decided
-                        && decided.verdict() == MemberVerdict.DONE
-                ? removals.await(remove.id(), outcome)
-                : CompletableFuture.completedFuture(outcome));
+        return switch (change) {
+            case MemberChange.Remove(long id)
+            when id == membership.self().id() -> groupChanges.ofSelf(decide(change), known.gone());
+            case MemberChange.Remove(long id) ->
+                decide(change)
+                        .thenCompose(outcome ->
+                                groupChanges.await(group -> !group.members().contains(id), outcome));
+            case MemberChange.Promote(long id) ->
+                learners.ifInSync(id, () -> decide(change))
+                        .thenCompose(outcome ->
+                                groupChanges.await(group -> group.voters().contains(id), outcome));
+            default -> decide(change);
+        };
+    }
+
+    private CompletableFuture<CommandOutcome> decide(MemberChange change) {
+        return keyspace.propose(new Command.ChangeMembers(change, known.born(), settings.strictReconfigCheck()));
+    }
+
+    boolean isLearner() {
+        long self = membership.self().id();
+        MemberInfo stored = store.members().present().get(self);
+        // A new member knows it from its peers, before it has received the log.
+        return stored != null
+                ? stored.learner()
+                : membership.members().stream().anyMatch(member -> member.id() == self && member.learner());
     }
 
     DiskReport disk() {
@@ -192,7 +205,8 @@ final class MemberParts {
         checks.close();
         engine.close();
         keyspace.close();
-        removals.close();
+        groupChanges.close();
+        learners.close();
         figures.close();
         links.close();
         storage.close();
@@ -234,7 +248,8 @@ final class MemberParts {
         clockSetter.tick();
         expiry.tick();
         reconfiguration.tick();
-        removals.tick();
+        groupChanges.tick();
+        learners.tick();
         tracker.tick();
         checks.tick();
     }

@@ -28,6 +28,9 @@ public interface MemberView {
     /// A read that only waits for the leader's commit index.
     Read BARRIER = new Read(Key.of("/_muster/barrier"), false, false, Read.Consistency.LINEARIZABLE);
 
+    /// The [#engineStall] from which a member needs a restart.
+    Duration STALL_MAX = Duration.ofSeconds(30);
+
     /// The member's own id, as in [#members()].
     long id();
 
@@ -66,11 +69,17 @@ public interface MemberView {
     /// URLs.
     List<MemberInfo> members();
 
+    /// Whether this member was added as a learner and has not been promoted.
+    boolean isLearner();
+
+    /// Asks a connected voter to take over from this leader. Completes with false when that fails.
+    CompletableFuture<Boolean> handOver(long voter);
+
     /// Whether this member is connected to another one.
     boolean isConnected(long other);
 
-    /// Changes the members. Completes once the keyspace has taken the change, and a removed member once the group
-    /// does without it, unless it is this one.
+    /// Changes the members. Completes once the keyspace has taken the change, and a promotion or the removal of
+    /// another member once the Raft group has followed.
     CompletableFuture<CommandOutcome> change(MemberChange change);
 
     /// Changes users, roles or whether access control is on.

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 ///
 /// An added member gets the log as a learner once it is connected. It becomes a voter when it has caught up
 /// and has published its name. So a member that never starts costs the group no quorum, and every voter has
-/// been started.
+/// been started. A member that was added as a learner stays one until the keyspace has its promotion.
 ///
 /// The next new member waits for that, unless the one before has disconnected. With two learners about to
 /// become voters, the younger could fail just as it becomes one. The first member would then need a lost
@@ -26,9 +26,6 @@ import java.util.function.Supplier;
 /// tell it when it connects ([io.muster.keyspace.server.peer.PeerLinks]). A removed leader first hands over
 /// leadership, because the engine would otherwise stop it before the other members know.
 public final class Reconfiguration {
-    /// The engine accepts no more at once.
-    static final int LEARNERS_MAX = 2;
-
     private final long self;
     private final RaftEngine engine;
     private final Supplier<ClusterMembers> membership;
@@ -73,7 +70,7 @@ public final class Reconfiguration {
         for (MemberInfo member : present) {
             boolean learns =
                     group.members().contains(member.id()) && !group.voters().contains(member.id());
-            if (learns && !member.name().isEmpty() && engine.hasCaughtUp(member.id())) {
+            if (learns && !member.learner() && !member.name().isEmpty() && engine.hasCaughtUp(member.id())) {
                 take(GroupStep.PROMOTE, member.id());
                 return;
             }
@@ -95,7 +92,9 @@ public final class Reconfiguration {
         List<Long> learners = group.members().stream()
                 .filter(member -> !group.voters().contains(member))
                 .toList();
-        return learners.size() < LEARNERS_MAX && learners.stream().noneMatch(connected::test);
+        List<Long> staying = membership.get().learners();
+        return learners.size() < ClusterMembers.LEARNERS_MAX
+                && learners.stream().filter(member -> !staying.contains(member)).noneMatch(connected::test);
     }
 
     private void leave(Group group, List<MemberInfo> present) {

@@ -193,6 +193,16 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public boolean isLearner() {
+        return false;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOver(long voter) {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> change(MemberChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeMembers(change, members(), false)));
     }

@@ -43,8 +43,7 @@ public final class EngineKeyspace implements AutoCloseable {
 
     /// Has commands and reads served by that engine, which has space and memory for all of them.
     public void servedBy(RaftEngine engine, Storage storage) {
-        DiskSpaceWatch space =
-                new DiskSpaceWatch(1, storage, 0, () -> engine.group().members(), outbox, Scheduler.SYSTEM, () -> {});
+        DiskSpaceWatch space = new DiskSpaceWatch(1, storage, 0, engine::group, outbox, Scheduler.SYSTEM, () -> {});
         MemoryWatch memory = new MemoryWatch(
                 1, Heap.ofProcess(), () -> 0, () -> engine.group().members(), outbox, Scheduler.SYSTEM, () -> {});
         keyspace.servedBy(engine, space, memory);

@@ -38,6 +38,12 @@ public final class FrameKind {
     /// digest (8 bytes). Receivers ignore unknown formats.
     public static final byte CHECKSUM = 9;
 
+    /// Request to the leader: whether a learner is in sync with it. Contains the number and the learner's ID.
+    public static final byte LEARNER_SYNC = 12;
+
+    /// Response of a leader. Contains the number and 1 byte, which is 1 when the learner is in sync.
+    public static final byte LEARNER_SYNC_IS = 13;
+
     private FrameKind() {}
 
     /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.

@@ -11,11 +11,12 @@ import java.util.Iterator;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/// The requests to remove a member that wait until the Raft group has dropped it. Before that, the member
-/// must not be switched off.
-final class PendingRemovals {
+/// The requests to remove or promote a member that wait until the Raft group has followed. Before that, no member
+/// may be switched off.
+final class PendingGroupChanges {
     private static final Failure TIMED_OUT = new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: request timed out", 0);
 
     private final Supplier<Group> group;
@@ -23,18 +24,25 @@ final class PendingRemovals {
     private final Scheduler scheduler;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
 
-    private record Waiting(long id, CommandOutcome outcome, long deadline, CompletableFuture<CommandOutcome> answer) {}
+    private record Waiting(
+            Predicate<Group> followed,
+            CommandOutcome outcome,
+            long deadline,
+            CompletableFuture<CommandOutcome> answer) {}
 
-    PendingRemovals(Supplier<Group> group, long patienceNanos, Scheduler scheduler) {
+    PendingGroupChanges(Supplier<Group> group, long patienceNanos, Scheduler scheduler) {
         this.group = group;
         this.patienceNanos = patienceNanos;
         this.scheduler = scheduler;
     }
 
-    /// Completes with `outcome` when the Raft group has dropped the member.
-    CompletableFuture<CommandOutcome> await(long id, CommandOutcome outcome) {
+    /// Completes with `outcome` when the Raft group has followed, or at once if the change was rejected.
+    CompletableFuture<CommandOutcome> await(Predicate<Group> followed, CommandOutcome outcome) {
+        if (!(outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE)) {
+            return CompletableFuture.completedFuture(outcome);
+        }
         CompletableFuture<CommandOutcome> answer = new CompletableFuture<>();
-        waiting.add(new Waiting(id, outcome, scheduler.nanoTime() + patienceNanos, answer));
+        waiting.add(new Waiting(followed, outcome, scheduler.nanoTime() + patienceNanos, answer));
         return answer;
     }
 
@@ -64,7 +72,7 @@ final class PendingRemovals {
         Group now = group.get();
         for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
             Waiting next = all.next();
-            if (!now.members().contains(next.id)) {
+            if (next.followed.test(now)) {
                 all.remove();
                 next.answer.complete(next.outcome);
             } else if (scheduler.nanoTime() - next.deadline > 0) {

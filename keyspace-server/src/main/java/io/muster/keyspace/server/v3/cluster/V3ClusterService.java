@@ -1,0 +1,180 @@
+package io.muster.keyspace.server.v3.cluster;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.micrometer.core.instrument.Counter;
+import io.muster.grpc.v3.Member;
+import io.muster.grpc.v3.MemberAddRequest;
+import io.muster.grpc.v3.MemberAddResponse;
+import io.muster.grpc.v3.MemberListRequest;
+import io.muster.grpc.v3.MemberListResponse;
+import io.muster.grpc.v3.MemberPromoteRequest;
+import io.muster.grpc.v3.MemberPromoteResponse;
+import io.muster.grpc.v3.MemberRemoveRequest;
+import io.muster.grpc.v3.MemberRemoveResponse;
+import io.muster.grpc.v3.MemberUpdateRequest;
+import io.muster.grpc.v3.MemberUpdateResponse;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.api.Dialect;
+import io.muster.keyspace.server.api.PeerUrlCheck;
+import io.muster.keyspace.server.bootstrap.MemberIds;
+import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.v3.call.Requires;
+import io.muster.keyspace.server.v3.call.V3Context;
+import io.muster.keyspace.server.v3.call.V3Method;
+import io.muster.keyspace.server.v3.call.V3Service;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// `etcdserverpb.Cluster`. As in etcd, its headers have no revision.
+public final class V3ClusterService implements V3Service {
+    private static final String SERVICE = "etcdserverpb.Cluster/";
+
+    private final V3Context context;
+    private final Counter promotions;
+
+    public V3ClusterService(V3Context context) {
+        this.context = context;
+        this.promotions = Counter.builder("etcd_server_learner_promote_successes")
+                .description("Learners promoted through this member.")
+                .register(context.meters());
+    }
+
+    @Override
+    public List<V3Method<?, ?>> methods() {
+        return List.of(
+                new V3Method.Unary<>(
+                        SERVICE + "MemberList",
+                        MemberListRequest.getDefaultInstance(),
+                        MemberListResponse.getDefaultInstance(),
+                        // Clients such as Patroni list the members before they authenticate. /v2/members is public too.
+                        Requires.NOTHING,
+                        (request, _) -> list(request)),
+                new V3Method.Unary<>(
+                        SERVICE + "MemberAdd",
+                        MemberAddRequest.getDefaultInstance(),
+                        MemberAddResponse.getDefaultInstance(),
+                        Requires.ROOT,
+                        (request, _) ->
+                                checked(request.getPeerURLsList()).then(urls -> add(urls, request.getIsLearner()))),
+                new V3Method.Unary<>(
+                        SERVICE + "MemberUpdate",
+                        MemberUpdateRequest.getDefaultInstance(),
+                        MemberUpdateResponse.getDefaultInstance(),
+                        Requires.ROOT,
+                        (request, _) -> checked(request.getPeerURLsList()).then(urls -> update(request.getID(), urls))),
+                new V3Method.Unary<>(
+                        SERVICE + "MemberRemove",
+                        MemberRemoveRequest.getDefaultInstance(),
+                        MemberRemoveResponse.getDefaultInstance(),
+                        Requires.ROOT,
+                        (request, _) -> remove(request.getID())),
+                new V3Method.Unary<>(
+                        SERVICE + "MemberPromote",
+                        MemberPromoteRequest.getDefaultInstance(),
+                        MemberPromoteResponse.getDefaultInstance(),
+                        Requires.ROOT,
+                        (request, _) -> promote(request.getID())));
+    }
+
+    private CompletableFuture<Result<MemberListResponse>> list(MemberListRequest request) {
+        CompletableFuture<Result<List<Member>>> listed = request.getLinearizable()
+                ? context.member()
+                        .keyspace()
+                        .get(MemberView.BARRIER)
+                        .thenApply(read -> MemberErrors.ofBarrier(read, this::members))
+                : completedFuture(Result.of(members()));
+        return listed.thenApply(result -> result.map(members -> MemberListResponse.newBuilder()
+                .setHeader(context.header(0))
+                .addAllMembers(members)
+                .build()));
+    }
+
+    private CompletableFuture<Result<MemberAddResponse>> add(List<String> urls, boolean learner) {
+        // etcd takes the time in seconds, and so refuses a member that is removed and added within one.
+        long id = MemberIds.member(urls, Long.toString(context.scheduler().random()));
+        MemberInfo added = new MemberInfo(id, "", urls, List.of(), learner);
+        return change(
+                        learner
+                                ? new MemberChange.AddLearner(
+                                        added, context.settings().maxLearners())
+                                : new MemberChange.Add(added))
+                .thenApply(result -> result.map(members -> MemberAddResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .setMember(message(added))
+                        .addAllMembers(members)
+                        .build()));
+    }
+
+    private CompletableFuture<Result<MemberUpdateResponse>> update(long id, List<String> urls) {
+        return change(new MemberChange.Move(id, urls))
+                .thenApply(result -> result.map(members -> MemberUpdateResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .addAllMembers(members)
+                        .build()));
+    }
+
+    // A member may be notified of its own removal before it has applied it.
+    private CompletableFuture<Result<MemberRemoveResponse>> remove(long id) {
+        return change(new MemberChange.Remove(id))
+                .thenApply(result -> result.map(members -> MemberRemoveResponse.newBuilder()
+                        .setHeader(context.header(0))
+                        .addAllMembers(members.stream()
+                                .filter(member -> member.getID() != id)
+                                .toList())
+                        .build()));
+    }
+
+    private CompletableFuture<Result<MemberPromoteResponse>> promote(long id) {
+        return change(new MemberChange.Promote(id)).thenApply(result -> {
+            count(result);
+            return result.map(members -> MemberPromoteResponse.newBuilder()
+                    .setHeader(context.header(0))
+                    .addAllMembers(members)
+                    .build());
+        });
+    }
+
+    private void count(Result<List<Member>> promotion) {
+        if (promotion instanceof Result.Failed<List<Member>>(V3Error error)) {
+            Counter.builder("etcd_server_learner_promote_failures")
+                    .description("Promotions through this member that failed.")
+                    .tag("Reason", error.text())
+                    .register(context.meters())
+                    .increment();
+        } else {
+            promotions.increment();
+        }
+    }
+
+    private CompletableFuture<Result<List<Member>>> change(MemberChange change) {
+        return context.member().change(change).thenApply(outcome -> MemberErrors.ofChange(outcome, this::members));
+    }
+
+    private List<Member> members() {
+        return context.member().members().stream()
+                .map(V3ClusterService::message)
+                .toList();
+    }
+
+    private static Result<List<String>> checked(List<String> peerUrls) {
+        try {
+            return Result.of(PeerUrlCheck.check(peerUrls, Dialect.V3_4));
+        } catch (IllegalArgumentException _) {
+            return V3Error.MEMBER_BAD_URLS.result();
+        }
+    }
+
+    private static Member message(MemberInfo member) {
+        return Member.newBuilder()
+                .setID(member.id())
+                .setName(member.name())
+                .addAllPeerURLs(member.peerUrls())
+                .addAllClientURLs(member.clientUrls())
+                .setIsLearner(member.learner())
+                .build();
+    }
+}
