@@ -146,7 +146,7 @@ public final class MemoryBackend implements Backend {
         }
     }
 
-    private class Reader {
+    private class Reader implements AutoCloseable {
         private final @Nullable Reader parent;
         private volatile boolean done;
 
@@ -162,6 +162,7 @@ public final class MemoryBackend implements Backend {
             }
         }
 
+        @Override
         public final synchronized void close() {
             if (!done) {
                 done = true;

@@ -1,0 +1,198 @@
+package io.muster.mvcc.disk;
+
+import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.Table;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+import org.rocksdb.Snapshot;
+import org.rocksdb.WriteBatch;
+
+/// One open RocksDB.
+final class Database implements Backend {
+    enum Mode {
+        CREATE,
+        WRITE,
+        READ
+    }
+
+    private final RocksDB db;
+    private final RocksSettings settings;
+    private final Map<Table, ColumnFamilyHandle> families = new EnumMap<>(Table.class);
+    private final Guard guard;
+    private final AtomicBoolean cancelled;
+
+    private Database(Path directory, RocksDB db, RocksSettings settings, List<ColumnFamilyHandle> handles, Mode mode) {
+        this.db = db;
+        this.settings = settings;
+        Iterator<ColumnFamilyHandle> handle = handles.iterator();
+        for (Table table : Table.values()) {
+            families.put(table, handle.next());
+        }
+        this.cancelled = new AtomicBoolean(mode == Mode.READ);
+        this.guard = new Guard(directory, () -> {
+            db.close();
+            settings.close();
+        });
+    }
+
+    static Database open(Path directory, Mode mode) {
+        RocksSettings settings = new RocksSettings(mode);
+        List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
+        for (Table table : Table.values()) {
+            byte[] name = table.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
+            descriptors.add(new ColumnFamilyDescriptor(name, settings.tables));
+        }
+        // RocksDB requires it; it stays empty.
+        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.tables));
+        List<ColumnFamilyHandle> families = new ArrayList<>();
+        try {
+            RocksDB db = mode == Mode.READ
+                    ? RocksDB.openReadOnly(settings.database, directory.toString(), descriptors, families)
+                    : RocksDB.open(settings.database, directory.toString(), descriptors, families);
+            return new Database(directory, db, settings, families, mode);
+        } catch (RocksDBException e) {
+            settings.close();
+            throw Failures.of(directory, e);
+        }
+    }
+
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        return guard.<byte @Nullable []>call(() -> db.get(family(table), settings.read, key));
+    }
+
+    @Override
+    public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+        return scan(guard, null, table, from, to);
+    }
+
+    @Override
+    public View view() {
+        return guard.call(SnapshotView::new);
+    }
+
+    @Override
+    public void write(List<Mutation> mutations) {
+        guard.run(() -> {
+            try (WriteBatch batch = new WriteBatch()) {
+                for (Mutation mutation : mutations) {
+                    byte[] value = mutation.value();
+                    if (value == null) {
+                        batch.delete(family(mutation.table()), mutation.key());
+                    } else {
+                        batch.put(family(mutation.table()), mutation.key(), value);
+                    }
+                }
+                db.write(settings.write, batch);
+            }
+        });
+    }
+
+    @Override
+    public void flush() {
+        guard.run(() -> db.flush(settings.flush, List.copyOf(families.values())));
+    }
+
+    @Override
+    public void reclaimSpace() {
+        flush();
+        for (Table table : Table.values()) {
+            guard.run(() -> {
+                try (CompactRangeOptions options = new CompactRangeOptions()) {
+                    options.setExclusiveManualCompaction(false)
+                            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
+                    db.compactRange(family(table), null, null, options);
+                }
+            });
+        }
+    }
+
+    /// Includes what the next flush will write.
+    @Override
+    public long diskBytes() {
+        return guard.call(() -> db.getAggregatedLongProperty("rocksdb.total-sst-files-size")
+                + db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
+    }
+
+    /// Closes once the open views and cursors are closed.
+    void retire() {
+        guard.retire();
+    }
+
+    @Override
+    public void close() {
+        // Ends a flush, a compaction or a stalled write, which closing would wait for.
+        if (!cancelled.getAndSet(true)) {
+            guard.run(() -> db.cancelAllBackgroundWork(false));
+        }
+        guard.close();
+    }
+
+    private ColumnFamilyHandle family(Table table) {
+        return Objects.requireNonNull(families.get(table));
+    }
+
+    private Cursor scan(Guard owner, @Nullable Snapshot snapshot, Table table, byte[] from, byte @Nullable [] to) {
+        return owner.call(() -> {
+            ReadOptions options = new ReadOptions().setSnapshot(snapshot);
+            // Without the bound, RocksDB would step over all deleted rows after the range.
+            Slice end = to == null ? null : new Slice(to);
+            if (end != null) {
+                options.setIterateUpperBound(end);
+            }
+            RocksIterator rows = db.newIterator(family(table), options);
+            Guard rowsGuard = owner.child(() -> {
+                rows.close();
+                options.close();
+                if (end != null) {
+                    end.close();
+                }
+            });
+            return new RocksCursor(rows, rowsGuard, from);
+        });
+    }
+
+    private final class SnapshotView implements View {
+        private final Snapshot snapshot = db.getSnapshot();
+        private final ReadOptions options = new ReadOptions().setSnapshot(snapshot);
+        private final Guard viewGuard = guard.child(() -> {
+            options.close();
+            db.releaseSnapshot(snapshot);
+        });
+
+        @Override
+        public byte @Nullable [] get(Table table, byte[] key) {
+            return viewGuard.<byte @Nullable []>call(() -> db.get(family(table), options, key));
+        }
+
+        @Override
+        public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+            return Database.this.scan(viewGuard, snapshot, table, from, to);
+        }
+
+        @Override
+        public void close() {
+            viewGuard.close();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.muster.mvcc.disk;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.rocksdb.RocksDB;
+
+/// Loads RocksDB's native library. The distribution has it beside the jar, so that `/tmp` may be read-only or `noexec`.
+/// Elsewhere, as in unit tests, RocksDB extracts it from its jar.
+final class NativeLibrary {
+    private NativeLibrary() {}
+
+    static synchronized void load() {
+        Path directory = besideJar();
+        try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjni*")) {
+            if (libraries.iterator().hasNext()) {
+                RocksDB.loadLibrary(List.of(directory.toString()));
+            } else {
+                RocksDB.loadLibrary();
+            }
+        } catch (IOException | UnsatisfiedLinkError | RuntimeException e) {
+            String message = "cannot load RocksDB from " + directory + ": " + e.getMessage()
+                    + "; the v3 API needs Muster's complete distribution and the C++ runtime (Debian: libstdc++6)";
+            throw new UncheckedIOException(message, new IOException(message, e));
+        }
+    }
+
+    private static Path besideJar() {
+        try {
+            var jar = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
+            return Path.of(jar.toURI()).resolveSibling(".").normalize();
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.muster.mvcc.disk;
+
+import java.util.List;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.DBOptions;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.TablePropertiesCollectorFactory;
+import org.rocksdb.WriteOptions;
+
+/// The options of one open database. The cache and the write buffers take memory only as they fill.
+final class RocksSettings implements AutoCloseable {
+    private static final long MIB = 1 << 20;
+    private static final int MAX_OPEN_FILES = 512;
+    /// Fixed, so that a newer RocksDB writes files that the previous release can read.
+    private static final int FILE_FORMAT = 6;
+
+    private final Cache cache = new LRUCache(64 * MIB, 3, false, 0.5);
+    private final BloomFilter filter = new BloomFilter(10);
+
+    final DBOptions database;
+    final ColumnFamilyOptions tables = tableOptions(cache, filter);
+    final ReadOptions read = new ReadOptions();
+    final WriteOptions write = new WriteOptions().setDisableWAL(true);
+    final FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+
+    RocksSettings(Database.Mode mode) {
+        database = new DBOptions()
+                .setCreateIfMissing(mode == Database.Mode.CREATE)
+                .setCreateMissingColumnFamilies(mode == Database.Mode.CREATE)
+                .setAtomicFlush(true)
+                .setAvoidFlushDuringShutdown(true)
+                .setDbWriteBufferSize(48 * MIB)
+                // one flush and two compactions, so that a manual compaction does not stall writes
+                .setMaxBackgroundJobs(3)
+                // a reader keeps every file open, because a writer may delete it
+                .setMaxOpenFiles(mode == Database.Mode.READ ? -1 : MAX_OPEN_FILES)
+                .setMaxFileOpeningThreads(1)
+                // closing a cursor must not wait for files to be deleted
+                .setAvoidUnnecessaryBlockingIO(true)
+                // the Raft log's fsync must not queue behind a whole file
+                .setBytesPerSync(MIB)
+                .setAllowFAllocate(false)
+                .setMaxManifestFileSize(4 * MIB)
+                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+                .setMaxLogFileSize(MIB)
+                .setKeepLogFileNum(2)
+                .setStatsDumpPeriodSec(0)
+                .setStatsPersistPeriodSec(0);
+    }
+
+    private static ColumnFamilyOptions tableOptions(Cache cache, BloomFilter filter) {
+        // Indexes and filters count against the cache, in small parts, so that memory does not grow with the store.
+        BlockBasedTableConfig files = new BlockBasedTableConfig()
+                .setFormatVersion(FILE_FORMAT)
+                .setBlockCache(cache)
+                .setFilterPolicy(filter)
+                .setCacheIndexAndFilterBlocks(true)
+                .setPinL0FilterAndIndexBlocksInCache(true)
+                .setIndexType(IndexType.kTwoLevelIndexSearch)
+                .setPartitionFilters(true);
+        // Files that are mostly deletions are compacted without waiting for more writes, which returns their space.
+        var deletions = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(10_000, 9_000, 0.5);
+        try (deletions;
+                Options options = new Options()) {
+            options.setTablePropertiesCollectorFactory(List.of(deletions));
+            return new ColumnFamilyOptions(options)
+                    .setTableFormatConfig(files)
+                    .setCompressionType(CompressionType.LZ4_COMPRESSION)
+                    .setWriteBufferSize(16 * MIB)
+                    .setMaxWriteBufferNumber(3)
+                    .setArenaBlockSize(MIB / 16)
+                    .setTargetFileSizeBase(32 * MIB)
+                    .setMaxBytesForLevelBase(128 * MIB)
+                    // a compaction needs this much free space
+                    .setMaxCompactionBytes(512 * MIB)
+                    .setLevel0SlowdownWritesTrigger(40)
+                    .setLevel0StopWritesTrigger(60);
+        }
+    }
+
+    @Override
+    public void close() {
+        flush.close();
+        write.close();
+        read.close();
+        tables.close();
+        database.close();
+        filter.close();
+        cache.close();
+    }
+}
