@@ -8,7 +8,7 @@ classes=$2
 lists=$(cd "$(dirname "$0")" && pwd)/cds
 
 # An archive knows the jars and the runtime by their times, so these must outlive being packed.
-touch -d "$3" "$image"/lib/*.jar "$image"/lib/fleet/*.jar "$image"/lib/grpc/*.jar
+touch -d "$3" "$image"/lib/*.jar "$image"/lib/*/*.jar
 [ ! -e "$image/runtime" ] || find "$image/runtime" -exec touch -h -d "$3" {} +
 
 # Whoever builds may speak any language, and may have told Java things.

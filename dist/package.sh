@@ -134,16 +134,16 @@ Package: muster
 Version: $(debian_version)
 Architecture: $architecture
 Maintainer: Muster <muster@localhost>
-Depends: libc6 (>= 2.31), passwd
+Depends: libc6 (>= 2.31), libgcc-s1, libstdc++6 (>= 7), passwd
 Recommends: systemd, dbus, sudo, openssh-server, openssh-client
 Conflicts: etcd, etcd-server, etcd-client
 Installed-Size: $(du -sk --apparent-size --exclude=DEBIAN "$root" | cut -f1)
 Section: net
 Priority: optional
-Description: etcd v2, discovery, cloud-config, fleet and locksmith replacement
+Description: etcd, discovery, cloud-config, fleet and locksmith replacement
  Boots machines from a cloud-config file, forms a cluster through a discovery
- URL, serves the etcd v2 API and schedules systemd units across the cluster.
- Contains keyspace-server (etcd), discovery-server, node-agent
+ URL, serves the etcd v2 and v3 APIs and schedules systemd units across the
+ cluster. Contains keyspace-server (etcd), discovery-server, node-agent
  (coreos-cloudinit), etcdctl, fleetd, fleetctl, locksmithd, locksmithctl and a
  Java runtime.
 CONTROL

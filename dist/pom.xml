@@ -56,7 +56,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>${fleet.only}</excludeArtifactIds>
+              <excludeArtifactIds>${fleet.only},protobuf-java-util,rocksdbjni</excludeArtifactIds>
               <excludeGroupIds>${grpc.only}</excludeGroupIds>
               <outputDirectory>${image}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
@@ -91,6 +91,31 @@
               <outputDirectory>${image}/lib/grpc</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
               <overWriteIfNewer>true</overWriteIfNewer>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- for the JSON gateway; the rest of its group is in lib -->
+            <id>lib-gateway</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>protobuf-java-util</includeArtifactIds>
+              <outputDirectory>${image}/lib/grpc</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lib-rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>rocksdbjni</includeArtifactIds>
+              <outputDirectory>${image}/lib/rocksdb</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -136,6 +161,22 @@
                 <symlink link="${image}/bin/etcd" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/etcd2" resource="keyspace-server" overwrite="true"/>
                 <symlink link="${image}/bin/coreos-cloudinit" resource="node-agent" overwrite="true"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>rocksdb</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <exec executable="sh" failonerror="true">
+                  <arg value="${project.basedir}/rocksdb.sh"/>
+                  <arg value="${image}"/>
+                  <arg value="${project.build.outputTimestamp}"/>
+                </exec>
               </target>
             </configuration>
           </execution>

@@ -2,7 +2,7 @@
 FROM scratch
 ADD rootfs.tar /
 LABEL org.opencontainers.image.title="Muster" \
-    org.opencontainers.image.description="A member of an etcd v2 cluster, or the discovery service for new clusters" \
+    org.opencontainers.image.description="A member of an etcd cluster, or the discovery service for new clusters" \
     org.opencontainers.image.licenses="Apache-2.0"
 ENV PATH=/opt/muster/bin:/usr/bin:/bin LANG=C.UTF-8 DISC_DATA_DIR=/var/lib/muster-discovery
 USER muster

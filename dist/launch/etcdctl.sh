@@ -13,6 +13,7 @@ case " $* " in
     few=$class_path
     join "$home"/lib/*.jar
     class_path=$few$class_path
+    add_v3
     ;;
 esac
 

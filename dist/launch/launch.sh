@@ -37,6 +37,16 @@ join() {
         class_path=$class_path$jar:
     done
 }
+
+# Adds the libraries of gRPC and the v3 store. They come last, so the archive still matches, and the JVM opens them only
+# when it needs one of their classes. Protobuf and Netty use Unsafe, of which the JVM would warn.
+add_v3() {
+    for jar in "$home"/lib/grpc/*.jar "$home"/lib/rocksdb/*.jar; do
+        class_path=$class_path$jar:
+    done
+    jvm_options="$jvm_options --sun-misc-unsafe-memory-access=allow"
+}
+
 # the first one has the settings of the log, so that no other is opened to look for them
 join "$home"/lib/common-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/*.jar
 
