@@ -132,6 +132,7 @@ class MetricsTest {
                 etcd_server_has_leader gauge
                 etcd_server_id gauge
                 etcd_server_is_leader gauge
+                etcd_server_is_learner gauge
                 etcd_server_leader_changes_seen_total counter
                 etcd_server_proposals_applied_total counter
                 etcd_server_proposals_committed_total counter

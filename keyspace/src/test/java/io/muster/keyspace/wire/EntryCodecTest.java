@@ -88,6 +88,8 @@ class EntryCodecTest {
         List<MemberChange> changes = List.of(
                 new MemberChange.Add(member),
                 new MemberChange.Move(-2, List.of("http://b:2380", "http://c:2380")),
+                new MemberChange.AddLearner(member, 2),
+                new MemberChange.Promote(-2),
                 new MemberChange.Remove(7),
                 new MemberChange.KeepOnly(8));
         List<Command> batch = changes.stream()

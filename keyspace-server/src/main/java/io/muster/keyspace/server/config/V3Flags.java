@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.flags.Durations;
+import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
 import io.muster.keyspace.server.config.Flag.Use;
@@ -64,7 +65,7 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                         INTERVAL,
                         "",
                         "same as --watch-progress-notify-interval"),
-                obeyed("max-learners", INTEGER, "1", "maximum learners in the cluster"),
+                obeyed("max-learners", INTEGER, "1", "maximum learners in the cluster, up to 2"),
                 obeyed("experimental-max-learners", INTEGER, "", "same as --max-learners"),
                 obeyed("auth-token-ttl", COUNT, "300", "idle seconds until a simple v3 token expires"),
                 obeyed("bcrypt-cost", COUNT, "10", "bcrypt cost of v3 passwords, 4 to 31"));
@@ -87,7 +88,7 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                 number("quota-backend-bytes"),
                 autoCompaction(),
                 progressInterval(),
-                Math.clamp(number(graduated("max-learners")), 0, Integer.MAX_VALUE),
+                maxLearners(),
                 values.text("auth-token"),
                 Duration.ofSeconds(values.countOrPreset("auth-token-ttl")),
                 bcryptCost(),
@@ -116,6 +117,16 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
             return new V3Settings.AutoCompaction.Off();
         }
         return new V3Settings.AutoCompaction.Revisions(number(name));
+    }
+
+    private int maxLearners() {
+        String name = graduated("max-learners");
+        long wanted = number(name);
+        if (wanted > ClusterMembers.LEARNERS_MAX) {
+            values.warn("--" + name + "=" + wanted + " is above Muster's limit; a cluster accepts "
+                    + ClusterMembers.LEARNERS_MAX + " learners at a time");
+        }
+        return Math.clamp(wanted, 0, ClusterMembers.LEARNERS_MAX);
     }
 
     private Duration progressInterval() {

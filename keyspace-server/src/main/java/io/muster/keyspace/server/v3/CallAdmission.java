@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.v3;
 
 import com.google.protobuf.Message;
+import io.muster.grpc.v3.RangeRequest;
 import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.v3.call.V3Call;
 import io.muster.keyspace.server.v3.call.V3Client;
@@ -31,12 +32,11 @@ final class CallAdmission implements V3Dispatcher {
     private static final V3Error FAULT =
             new V3Error(V3Error.Code.INTERNAL, "internal error; see the log of the member");
 
-    // These describe the cluster, whatever its version.
-    private static final Set<String> ANY_VERSION = Set.of(
-            "etcdserverpb.Maintenance/Status",
-            "etcdserverpb.Cluster/MemberList",
-            "grpc.health.v1.Health/Check",
-            "grpc.health.v1.Health/Watch");
+    private static final String STATUS = "etcdserverpb.Maintenance/Status";
+
+    // These describe the cluster, whatever its version, and also without a quorum.
+    private static final Set<String> DESCRIPTIVE = Set.of(
+            STATUS, "etcdserverpb.Cluster/MemberList", "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch");
 
     // A new cluster raises its version shortly after its first election.
     private static final Duration VERSION_POLL = Duration.ofMillis(50);
@@ -60,7 +60,7 @@ final class CallAdmission implements V3Dispatcher {
     @Override
     public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
             V3Method.Unary<Q, A> method, Q request, V3Client client) {
-        return admit(method, client)
+        return admit(method, request, client)
                 .thenCompose(admitted -> admitted.then(call -> method.handler().apply(request, call)))
                 .exceptionally(fault -> report(method, fault).result());
     }
@@ -68,7 +68,7 @@ final class CallAdmission implements V3Dispatcher {
     @Override
     public <Q extends Message, A extends Message> V3Requests<Q> open(
             V3Method.Streaming<Q, A> method, V3Responses<A> responses, V3Client client) {
-        CompletableFuture<Result<V3Requests<Q>>> opened = admit(method, client)
+        CompletableFuture<Result<V3Requests<Q>>> opened = admit(method, method.request(), client)
                 .thenApply(admitted ->
                         admitted.<V3Requests<Q>>map(call -> method.handler().apply(responses, call)))
                 .exceptionally(fault -> report(method, fault).result());
@@ -103,28 +103,34 @@ final class CallAdmission implements V3Dispatcher {
         };
     }
 
-    private CompletableFuture<Result<V3Call>> admit(V3Method<?, ?> method, V3Client client) {
-        V3Error refusal = refusal(client);
+    private CompletableFuture<Result<V3Call>> admit(V3Method<?, ?> method, Message request, V3Client client) {
+        V3Error refusal = refusal(method, request, client);
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal.result());
         }
-        return context.log()
-                .caughtUp()
-                .thenCompose(ready -> ready.then(_ -> awaitVersion(method, VERSION_POLLS)))
-                .thenCompose(ready -> ready.then(_ -> gate.admit(client, method.requires())))
+        CompletableFuture<Result<Integer>> usable = DESCRIPTIVE.contains(method.name())
+                ? CompletableFuture.completedFuture(
+                        Result.of(context.member().cluster().version()))
+                : context.log().caughtUp().thenCompose(ready -> ready.then(_ -> awaitVersion(VERSION_POLLS)));
+        return usable.thenCompose(ready -> ready.then(_ -> gate.admit(client, method.requires())))
                 .thenApply(admitted -> admitted.map(identity -> new V3Call(client, identity)));
     }
 
-    private @Nullable V3Error refusal(V3Client client) {
+    private @Nullable V3Error refusal(V3Method<?, ?> method, Message request, V3Client client) {
         if (!context.settings().enabled()) {
             return DISABLED;
+        }
+        if (context.member().isLearner()
+                && !method.name().equals(STATUS)
+                && !(request instanceof RangeRequest range && range.getSerializable())) {
+            return V3Error.NOT_FOR_LEARNER;
         }
         return client.requiresLeader() && context.member().status().leaderId() == 0 ? V3Error.NO_LEADER : null;
     }
 
-    private CompletableFuture<Result<Integer>> awaitVersion(V3Method<?, ?> method, int polls) {
+    private CompletableFuture<Result<Integer>> awaitVersion(int polls) {
         int version = context.member().cluster().version();
-        if (version >= V3Log.CLUSTER_VERSION || ANY_VERSION.contains(method.name())) {
+        if (version >= V3Log.CLUSTER_VERSION) {
             return CompletableFuture.completedFuture(Result.of(version));
         }
         if (polls == 0) {
@@ -138,7 +144,7 @@ final class CallAdmission implements V3Dispatcher {
         }
         var later = new CompletableFuture<Integer>();
         context.scheduler().after(VERSION_POLL.toNanos(), () -> later.complete(polls - 1));
-        return later.thenCompose(left -> awaitVersion(method, left));
+        return later.thenCompose(this::awaitVersion);
     }
 
     private static V3Error report(V3Method<?, ?> method, Throwable fault) {

@@ -6,9 +6,12 @@ import io.muster.keyspace.server.v3.call.V3Dispatcher;
 import io.muster.keyspace.server.v3.call.V3Gate;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Service;
+import io.muster.keyspace.server.v3.cluster.V3ClusterService;
 import io.muster.keyspace.server.v3.kv.AutoCompactor;
 import io.muster.keyspace.server.v3.kv.V3KvService;
 import io.muster.keyspace.server.v3.lease.V3LeaseService;
+import io.muster.keyspace.server.v3.maintenance.V3HealthService;
+import io.muster.keyspace.server.v3.maintenance.V3MaintenanceService;
 import io.muster.mvcc.api.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,10 @@ public final class V3Services {
 
         V3LeaseService leases = new V3LeaseService(context);
         all.add(leases);
+
+        all.add(new V3ClusterService(context));
+        all.add(new V3MaintenanceService(context));
+        all.add(new V3HealthService(context));
 
         this.services = List.copyOf(all);
         this.dispatcher = new CallAdmission(

@@ -61,6 +61,7 @@ class HealthTest {
         HttpResponse<String> answer = get("/health");
         assertEquals(503, answer.statusCode());
         assertEquals("{\"health\":\"false\",\"reason\":\"etcdserver: no space \\\"left\\\"\"}", answer.body());
+        assertEquals(200, get("/health?exclude=NOSPACE").statusCode());
     }
 
     @Test
@@ -68,7 +69,7 @@ class HealthTest {
         assertEquals("ok\n", get("/livez").body());
         assertEquals("ok\n", get("/readyz").body());
         assertEquals(
-                "[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\nok\n",
+                "[+]data_corruption ok\n[+]serializable_read ok\n[+]linearizable_read ok\n[+]non_learner ok\nok\n",
                 get("/readyz?verbose").body());
 
         server.loseLeader();
@@ -82,6 +83,7 @@ class HealthTest {
                 [+]data_corruption ok
                 [+]serializable_read ok
                 [-]linearizable_read failed: RAFT NO LEADER
+                [+]non_learner ok
                 """, ready.body());
         assertEquals(503, get("/readyz/linearizable_read").statusCode());
         assertEquals(200, get("/readyz?exclude=linearizable_read").statusCode());

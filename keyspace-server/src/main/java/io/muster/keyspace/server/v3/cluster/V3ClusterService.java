@@ -81,12 +81,13 @@ public final class V3ClusterService implements V3Service {
     }
 
     private CompletableFuture<Result<MemberListResponse>> list(MemberListRequest request) {
-        CompletableFuture<Result<List<Member>>> listed = request.getLinearizable()
-                ? context.member()
-                        .keyspace()
-                        .get(MemberView.BARRIER)
-                        .thenApply(read -> MemberErrors.ofBarrier(read, this::members))
-                : completedFuture(Result.of(members()));
+        CompletableFuture<Result<List<Member>>> listed =
+                request.getLinearizable() || context.member().isPartial()
+                        ? context.member()
+                                .keyspace()
+                                .get(MemberView.BARRIER)
+                                .thenApply(read -> MemberErrors.ofBarrier(read, this::members))
+                        : completedFuture(Result.of(members()));
         return listed.thenApply(result -> result.map(members -> MemberListResponse.newBuilder()
                 .setHeader(context.header(0))
                 .addAllMembers(members)
