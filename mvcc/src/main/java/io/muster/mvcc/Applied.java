@@ -8,5 +8,5 @@ import java.util.List;
 /// The effect of one log entry.
 ///
 /// @param results one for each command. A response's header has only the revision.
-/// @param revisions the revisions that the commands created
+/// @param revisions the revisions that the commands created, up to the first one that would take too much memory
 public record Applied(List<Result<Message>> results, List<Revision> revisions) {}

@@ -1,40 +1,109 @@
 package io.muster.mvcc;
 
+import com.google.protobuf.Message;
 import io.muster.grpc.log.V3Command;
+import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.kv.Purger;
+import io.muster.mvcc.kv.RangeCounts;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The v3 state of one member. One thread applies commands and compacts; any thread may take a [#view].
+///
+/// If the backend throws, [#apply] and [#purge] have no visible effect and may be repeated.
 public final class MvccStore {
-    public MvccStore(Backend backend) {}
+    private static final int MAX_UNWRITTEN_BYTES = 8 << 20;
+
+    private final Backend backend;
+    private final long maxUnwrittenBytes;
+    private final RecentKeys tables;
+    private final UndoLog undo;
+    private final Purger purger;
+    private final RangeCounts counts = new RangeCounts();
+    private StoredState stored;
+    private volatile MvccState state;
+
+    /// What readers see while the backend may be ahead of `stored`.
+    private @Nullable StoreView beforeEntry;
+
+    /// Opens the store, and rolls back an entry that a crash interrupted.
+    ///
+    /// @throws IllegalStateException if the backend has an unknown format
+    public MvccStore(Backend backend) {
+        this(backend, MAX_UNWRITTEN_BYTES);
+    }
+
+    MvccStore(Backend backend, long maxUnwrittenBytes) {
+        StoredState.requireKnownFormat(backend);
+        this.backend = backend;
+        this.maxUnwrittenBytes = maxUnwrittenBytes;
+        this.tables = new RecentKeys(backend);
+        this.undo = new UndoLog(tables);
+        undo.rollBack(0);
+        this.purger = new Purger(backend);
+        this.stored = StoredState.load(backend);
+        this.state = stored.summary();
+    }
 
     /// The Raft index of the last applied entry; 0 for an empty store.
     public long appliedIndex() {
-        throw new UnsupportedOperationException();
+        return state.appliedIndex();
     }
 
     /// Applies the commands of a log entry, and writes their changes and the index together.
     ///
     /// @param time the entry's timestamp
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands) {
-        throw new UnsupportedOperationException();
+        StoredState after = beginEntry();
+        try {
+            undo.rollBack(0);
+            var entry = new EntryApplier(after, new EntryChanges(tables, undo, maxUnwrittenBytes), time);
+            List<Result<Message>> results = new ArrayList<>(commands.size());
+            for (V3Command command : commands) {
+                results.add(entry.apply(command));
+            }
+            after = entry.commit(raftIndex);
+            return new Applied(results, entry.revisions());
+        } finally {
+            if (undo.parts() == 0) {
+                endEntry(after);
+            }
+        }
     }
 
     /// Deletes a bounded part of the compacted history. No read, hash or quota decision depends on its progress.
     ///
     /// @return whether more is left
     public boolean purge() {
-        throw new UnsupportedOperationException();
+        return purger.step(stored.totals());
     }
 
     /// The state after the last applied entry. Close it soon.
-    public MvccView view() {
-        throw new UnsupportedOperationException();
+    public synchronized MvccView view() {
+        return beforeEntry == null ? new StoreView(backend.view(), stored, counts) : beforeEntry.share();
     }
 
     /// The numbers, alarms and users after the last applied entry, without I/O.
     public MvccState state() {
-        throw new UnsupportedOperationException();
+        return state;
+    }
+
+    private synchronized StoredState beginEntry() {
+        if (beforeEntry == null) {
+            beforeEntry = new StoreView(backend.view(), stored, counts);
+        }
+        return stored;
+    }
+
+    private synchronized void endEntry(StoredState after) {
+        stored = after;
+        state = after.summary();
+        if (beforeEntry != null) {
+            beforeEntry.close();
+            beforeEntry = null;
+        }
     }
 }

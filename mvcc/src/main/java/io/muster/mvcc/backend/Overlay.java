@@ -11,19 +11,39 @@ import org.jspecify.annotations.Nullable;
 
 /// Changes that are not written yet, on top of a reader. Reads see them. For one thread.
 public final class Overlay implements TableReader {
+    private static final int ROW_OVERHEAD = 112;
+
     private final TableReader base;
     private final Map<Table, NavigableMap<byte[], Mutation>> pending = new EnumMap<>(Table.class);
+    private long bytes;
 
     public Overlay(TableReader base) {
         this.base = base;
     }
 
     public void put(Table table, byte[] key, byte[] value) {
-        rows(table).put(key, new Mutation(table, key, value));
+        add(new Mutation(table, key, value));
     }
 
     public void delete(Table table, byte[] key) {
-        rows(table).put(key, new Mutation(table, key, null));
+        add(new Mutation(table, key, null));
+    }
+
+    public void add(Mutation mutation) {
+        rows(mutation.table()).put(mutation.key(), mutation);
+        byte[] value = mutation.value();
+        bytes += (long) ROW_OVERHEAD + mutation.key().length + (value == null ? 0 : value.length);
+    }
+
+    /// An upper estimate of the heap that the changes take.
+    public long bytes() {
+        return bytes;
+    }
+
+    /// Forgets all changes. No cursor may be open.
+    public void clear() {
+        pending.values().forEach(Map::clear);
+        bytes = 0;
     }
 
     /// The last change of each row.

@@ -6,7 +6,7 @@ public enum Table {
     META,
     /// The newest version of each key, without its value.
     LATEST,
-    /// The versions of each key, without values.
+    /// The replaced and deleted versions of each key, without values.
     VERSIONS,
     /// The values, by key and revision.
     VALUES,

@@ -1,0 +1,169 @@
+package io.muster.mvcc;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.AlarmMember;
+import io.muster.grpc.v3.AlarmRequest;
+import io.muster.grpc.v3.AlarmResponse;
+import io.muster.grpc.v3.AlarmType;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.Revision;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.auth.AuthState;
+import io.muster.mvcc.kv.KeyWriter;
+import io.muster.mvcc.kv.Quota;
+import io.muster.mvcc.kv.Totals;
+import io.muster.mvcc.kv.Transaction;
+import io.muster.mvcc.lease.Leases;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the commands of one log entry. The store's own state stays as it is until [#commit] has returned.
+final class EntryApplier {
+    private static final int MAX_EVENT_BYTES = 8 << 20;
+    private static final V3Error UNKNOWN_COMMAND =
+            new V3Error(V3Error.Code.UNIMPLEMENTED, "etcdserver: unknown command");
+
+    private final EntryChanges changes;
+    private final Instant time;
+    private final EntryResponses responses = new EntryResponses();
+    private final List<Revision> revisions = new ArrayList<>();
+    private long freeEventBytes = MAX_EVENT_BYTES;
+    private Totals totals;
+    private long leaseBytes;
+    private Alarms alarms;
+    private AuthState auth;
+
+    EntryApplier(StoredState state, EntryChanges changes, Instant time) {
+        this.changes = changes;
+        this.time = time;
+        this.totals = state.totals();
+        this.leaseBytes = state.leaseBytes();
+        this.alarms = state.alarms();
+        this.auth = state.auth();
+    }
+
+    Result<Message> apply(V3Command command) {
+        V3Error error = admit(command);
+        if (error != null) {
+            return error.result();
+        }
+        var writer = new KeyWriter(changes.tables(), totals, changes::spill, freeEventBytes);
+        Result<Message> result = run(command, writer).map(response -> response);
+        boolean succeeded = result instanceof Result.Ok;
+        responses.endCommand(succeeded);
+        if (!succeeded) {
+            changes.discard();
+            return result;
+        }
+        leaseBytes += changes.keep();
+        totals = writer.keys().totals();
+        freeEventBytes -= writer.eventBytes();
+        if (!writer.events().isEmpty()) {
+            revisions.add(new Revision(totals.revision(), writer.events()));
+        }
+        return result;
+    }
+
+    List<Revision> revisions() {
+        return revisions;
+    }
+
+    StoredState commit(long raftIndex) {
+        var state = new StoredState(raftIndex, totals, leaseBytes, alarms, auth);
+        changes.commit(state.row());
+        return state;
+    }
+
+    private @Nullable V3Error admit(V3Command command) {
+        V3Error denied = auth.check(command, changes.tables());
+        if (denied != null) {
+            return denied;
+        }
+        if (alarms.has(AlarmType.CORRUPT) && needsSoundStore(command)) {
+            return V3Error.CORRUPT;
+        }
+        long cost = Quota.cost(command);
+        if (cost == 0) {
+            return null;
+        }
+        if (command.getQuotaBytes() > 0 && totals.logicalBytes() + leaseBytes + cost > command.getQuotaBytes()) {
+            alarms = alarms.with(alarm(command.getMemberId(), AlarmType.NOSPACE));
+        }
+        return alarms.has(AlarmType.NOSPACE) ? V3Error.NO_SPACE : null;
+    }
+
+    private static boolean needsSoundStore(V3Command command) {
+        return switch (command.getKindCase()) {
+            case PUT, DELETE_RANGE, TXN, COMPACT -> true;
+            case LEASE -> command.getLease().hasGrant() || command.getLease().hasRevoke();
+            default -> false;
+        };
+    }
+
+    private Result<? extends Message> run(V3Command command, KeyWriter writer) {
+        return switch (command.getKindCase()) {
+            case PUT -> writer.put(command.getPut(), responses);
+            case DELETE_RANGE -> writer.deleteRange(command.getDeleteRange(), responses);
+            case TXN -> Transaction.write(writer, command.getTxn(), responses);
+            case COMPACT -> writer.compact(command.getCompact().getRevision());
+            case ALARM -> withHeader(alarm(command.getAlarm()), writer);
+            case LEASE -> withHeader(Leases.apply(command.getLease(), time, changes.tables(), writer::delete), writer);
+            case AUTH -> {
+                AuthState.Change change = auth.apply(command.getAuth(), changes.tables());
+                if (change.result() instanceof Result.Ok) {
+                    auth = change.state();
+                }
+                yield withHeader(change.result(), writer);
+            }
+            case KIND_NOT_SET -> UNKNOWN_COMMAND.result();
+        };
+    }
+
+    private Result<Message> alarm(AlarmRequest request) {
+        if (request.getAlarm() == AlarmType.UNRECOGNIZED) {
+            return invalidAlarm("type " + request.getAlarmValue() + "; use NONE, NOSPACE or CORRUPT");
+        }
+        AlarmMember alarm = alarm(request.getMemberID(), request.getAlarm());
+        AlarmResponse.Builder response = AlarmResponse.newBuilder();
+        switch (request.getAction()) {
+            case GET -> response.addAllAlarms(alarms.of(request.getAlarm()));
+            case ACTIVATE -> {
+                alarms = alarms.with(alarm);
+                response.addAlarms(alarm);
+            }
+            case DEACTIVATE -> {
+                if (alarms.active().contains(alarm)) {
+                    alarms = alarms.without(alarm);
+                    response.addAlarms(alarm);
+                }
+            }
+            case UNRECOGNIZED -> {
+                return invalidAlarm("action " + request.getActionValue() + "; use GET, ACTIVATE or DEACTIVATE");
+            }
+        }
+        return Result.of(response.build());
+    }
+
+    private static AlarmMember alarm(long memberId, AlarmType type) {
+        return AlarmMember.newBuilder().setMemberID(memberId).setAlarm(type).build();
+    }
+
+    private static Result<Message> invalidAlarm(String what) {
+        return new V3Error(V3Error.Code.INVALID_ARGUMENT, "etcdserver: invalid alarm " + what).result();
+    }
+
+    private static Result<Message> withHeader(Result<Message> result, KeyWriter writer) {
+        return result.map(response -> {
+            FieldDescriptor header = response.getDescriptorForType().findFieldByName("header");
+            return header == null
+                    ? response
+                    : response.toBuilder()
+                            .setField(header, writer.keys().header())
+                            .build();
+        });
+    }
+}

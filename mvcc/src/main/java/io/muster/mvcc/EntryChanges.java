@@ -1,0 +1,88 @@
+package io.muster.mvcc;
+
+import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.Overlay;
+import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.backend.TableReader;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The changed rows of one log entry. Those of the current command can be discarded.
+final class EntryChanges {
+    private final UndoLog undo;
+    private final long maxBytes;
+    private final Overlay kept;
+    private final Overlay command;
+
+    /// The number of parts before the current command's first one; -1 while it has none.
+    private int savepoint = -1;
+
+    private long addedLeaseBytes;
+
+    EntryChanges(TableReader tables, UndoLog undo, long maxBytes) {
+        this.undo = undo;
+        this.maxBytes = maxBytes;
+        this.kept = new Overlay(tables);
+        this.command = new Overlay(kept);
+    }
+
+    /// What the current command reads and changes.
+    Overlay tables() {
+        return command;
+    }
+
+    /// Moves the changes to the backend if they take too much heap. No cursor may be open.
+    void spill() {
+        if (kept.bytes() + command.bytes() <= maxBytes) {
+            return;
+        }
+        if (kept.bytes() > 0) {
+            undo.writePart(kept.mutations());
+            kept.clear();
+        }
+        if (savepoint < 0) {
+            savepoint = undo.parts();
+        }
+        undo.writePart(takeCommand());
+    }
+
+    /// Ends a command that succeeded, and returns by how much it grew `LEASES`.
+    long keep() {
+        takeCommand().forEach(kept::add);
+        long added = addedLeaseBytes;
+        addedLeaseBytes = 0;
+        savepoint = -1;
+        return added;
+    }
+
+    /// Ends a command that failed.
+    void discard() {
+        command.clear();
+        if (savepoint >= 0) {
+            undo.rollBack(savepoint);
+        }
+        addedLeaseBytes = 0;
+        savepoint = -1;
+    }
+
+    void commit(Mutation last) {
+        kept.add(last);
+        undo.commit(kept.mutations());
+    }
+
+    private List<Mutation> takeCommand() {
+        List<Mutation> mutations = command.mutations();
+        command.clear();
+        for (Mutation mutation : mutations) {
+            if (mutation.table() == Table.LEASES) {
+                byte[] key = mutation.key();
+                addedLeaseBytes += size(key, mutation.value()) - size(key, kept.get(Table.LEASES, key));
+            }
+        }
+        return mutations;
+    }
+
+    private static long size(byte[] key, byte @Nullable [] value) {
+        return value == null ? 0 : (long) key.length + value.length;
+    }
+}

@@ -1,0 +1,35 @@
+package io.muster.mvcc;
+
+import io.muster.mvcc.api.ResponseMemory;
+import io.muster.mvcc.api.V3Error;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the responses of one log entry. Every member builds them, also at a replay, and a command that exceeds a
+/// limit changes nothing. The limits are therefore part of the log's meaning: changing one needs a cluster version.
+final class EntryResponses implements ResponseMemory {
+    static final int MAX_BYTES = 32 << 20;
+    static final V3Error TOO_LARGE = new V3Error(
+            V3Error.Code.RESOURCE_EXHAUSTED,
+            "etcdserver: the response of a write exceeds " + (MAX_BYTES >> 20)
+                    + " MiB; omit prev_kv, use smaller ranges, or read in a separate request");
+
+    /// A response up to this size does not fail because of the other commands of its entry.
+    private static final int SMALL_BYTES = 32 << 10;
+
+    private long kept;
+    private long current;
+
+    @Override
+    public @Nullable V3Error grow(long bytes) {
+        current += bytes;
+        if (current > MAX_BYTES) {
+            return TOO_LARGE;
+        }
+        return current > SMALL_BYTES && kept + current > MAX_BYTES ? V3Error.TOO_MANY_REQUESTS : null;
+    }
+
+    void endCommand(boolean succeeded) {
+        kept += succeeded ? current : 0;
+        current = 0;
+    }
+}

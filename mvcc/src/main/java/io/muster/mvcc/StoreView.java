@@ -1,0 +1,124 @@
+package io.muster.mvcc;
+
+import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.HashKVResponse;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.TxnRequest;
+import io.muster.grpc.v3.TxnResponse;
+import io.muster.mvcc.api.EventPage;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.ResponseMemory;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.kv.History;
+import io.muster.mvcc.kv.Keys;
+import io.muster.mvcc.kv.RangeCounts;
+import io.muster.mvcc.kv.RangeQuery;
+import io.muster.mvcc.kv.Transaction;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a snapshot of the backend, which is closed with the last view that shares it.
+final class StoreView implements MvccView, Backend.View {
+    private final Backend.View snapshot;
+    private final AtomicInteger sharers;
+    private final StoredState stored;
+    private final RangeCounts counts;
+    private final Keys keys;
+    private final AtomicBoolean closed = new AtomicBoolean();
+
+    StoreView(Backend.View snapshot, StoredState stored, RangeCounts counts) {
+        this(snapshot, new AtomicInteger(1), stored, counts);
+    }
+
+    private StoreView(Backend.View snapshot, AtomicInteger sharers, StoredState stored, RangeCounts counts) {
+        this.snapshot = snapshot;
+        this.sharers = sharers;
+        this.stored = stored;
+        this.counts = counts;
+        this.keys = new Keys(snapshot, stored.totals());
+    }
+
+    /// Another view of the same state. This one must be open.
+    StoreView share() {
+        sharers.incrementAndGet();
+        return new StoreView(snapshot, sharers, stored, counts);
+    }
+
+    @Override
+    public MvccState state() {
+        return stored.summary();
+    }
+
+    @Override
+    public Backend.View tables() {
+        return this;
+    }
+
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        return snapshot.get(table, key);
+    }
+
+    @Override
+    public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+        return snapshot.scan(table, from, to);
+    }
+
+    @Override
+    public Result<RangeResponse> range(RangeRequest request, Identity identity, ResponseMemory memory) {
+        V3Error denied = stored.auth().checkRead(identity, KeyRange.of(request.getKey(), request.getRangeEnd()));
+        return denied == null ? RangeQuery.run(keys, request, memory, counts) : denied.result();
+    }
+
+    @Override
+    public Result<TxnResponse> read(TxnRequest request, Identity identity, ResponseMemory memory) {
+        V3Command command =
+                V3Command.newBuilder().setIdentity(identity).setTxn(request).build();
+        V3Error denied = stored.auth().check(command, snapshot);
+        return denied == null ? Transaction.read(keys, request, memory, counts) : denied.result();
+    }
+
+    @Override
+    public Result<EventPage> events(KeyRange range, long fromRevision, int fromChange, boolean prevKv, long maxBytes) {
+        return History.events(keys, range, fromRevision, fromChange, prevKv, maxBytes);
+    }
+
+    @Override
+    public Result<HashKVResponse> hashKv(long revision) {
+        return History.hash(keys, revision);
+    }
+
+    @Override
+    public int hash() {
+        var hash = new CRC32C();
+        if (hashKv(0) instanceof Result.Ok<HashKVResponse> history) {
+            hash.update(history.value().toByteArray());
+        }
+        for (Table table : List.of(Table.LEASES, Table.AUTH)) {
+            try (Cursor rows = scan(table, new byte[0], null)) {
+                while (rows.next()) {
+                    hash.update(rows.key());
+                    hash.update(rows.value());
+                }
+            }
+        }
+        hash.update(stored.alarms().bytes());
+        return (int) hash.getValue();
+    }
+
+    @Override
+    public void close() {
+        if (closed.compareAndSet(false, true) && sharers.decrementAndGet() == 0) {
+            snapshot.close();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.muster.mvcc;
+
+import io.muster.mvcc.auth.AuthState;
+import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.backend.TableReader;
+import io.muster.mvcc.kv.Totals;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/// The state after an entry. Its row of `META` starts with the format number, and is written with every entry.
+///
+/// @param leaseBytes the size of the rows of `LEASES`
+record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms alarms, AuthState auth) {
+    static final byte[] KEY = "state".getBytes(StandardCharsets.US_ASCII);
+
+    private static final int FORMAT = 1;
+
+    static void requireKnownFormat(TableReader tables) {
+        byte[] row = tables.get(Table.META, KEY);
+        int format = row == null ? FORMAT : ByteBuffer.wrap(row).getInt();
+        if (format != FORMAT) {
+            throw new IllegalStateException("the v3 store has format " + format + ", but this version reads format "
+                    + FORMAT + "; use the version that wrote it");
+        }
+    }
+
+    static StoredState load(TableReader tables) {
+        byte[] bytes = tables.get(Table.META, KEY);
+        AuthState auth = AuthState.load(tables);
+        if (bytes == null) {
+            return new StoredState(0, Totals.EMPTY, 0, Alarms.NONE, auth);
+        }
+        ByteBuffer row = ByteBuffer.wrap(bytes).position(Integer.BYTES);
+        return new StoredState(row.getLong(), Totals.read(row), row.getLong(), Alarms.read(row), auth);
+    }
+
+    Mutation row() {
+        byte[] active = alarms.bytes();
+        ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + Totals.BYTES + active.length);
+        totals.write(row.putInt(FORMAT).putLong(appliedIndex));
+        return new Mutation(Table.META, KEY, row.putLong(leaseBytes).put(active).array());
+    }
+
+    MvccState summary() {
+        return new MvccState(
+                appliedIndex,
+                totals.revision(),
+                Math.max(0, totals.compactRevision()),
+                totals.keys(),
+                totals.logicalBytes() + leaseBytes,
+                totals.digest(),
+                alarms.active(),
+                auth);
+    }
+}

@@ -1,0 +1,116 @@
+package io.muster.mvcc;
+
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.Table;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/// Lets an entry whose changes do not fit the heap be written in parts. Each part is written together with a row of
+/// `META` that holds what it replaced. The entry's last write deletes these rows; after a crash they are rolled back.
+final class UndoLog {
+    private static final byte[] PREFIX = "undo".getBytes(StandardCharsets.US_ASCII);
+
+    /// A table is stored as its position in this list.
+    private static final List<Table> TABLES =
+            List.of(Table.META, Table.LATEST, Table.VERSIONS, Table.VALUES, Table.REVISIONS, Table.LEASES, Table.AUTH);
+
+    private final RecentKeys tables;
+    private int parts;
+
+    UndoLog(RecentKeys tables) {
+        this.tables = tables;
+        try (Cursor rows = tables.scan(Table.META, key(0), key(Integer.MAX_VALUE))) {
+            while (rows.next()) {
+                parts++;
+            }
+        }
+    }
+
+    /// The number of parts that are written but not committed.
+    int parts() {
+        return parts;
+    }
+
+    void writePart(List<Mutation> mutations) {
+        List<Mutation> inverse = new ArrayList<>();
+        for (Mutation mutation : mutations) {
+            byte[] old =
+                    switch (mutation.table()) {
+                        case VERSIONS, VALUES, REVISIONS -> null; // commands only add rows to these
+                        case META, LATEST, LEASES, AUTH -> tables.get(mutation.table(), mutation.key());
+                    };
+            inverse.add(new Mutation(mutation.table(), mutation.key(), old));
+        }
+        List<Mutation> write = new ArrayList<>(mutations);
+        write.add(new Mutation(Table.META, key(parts), encode(inverse)));
+        tables.write(write);
+        parts++;
+    }
+
+    /// Writes the last changes of an entry, and makes its parts final.
+    void commit(List<Mutation> mutations) {
+        List<Mutation> write = new ArrayList<>(mutations);
+        for (int part = 0; part < parts; part++) {
+            write.add(new Mutation(Table.META, key(part), null));
+        }
+        tables.write(write);
+        parts = 0;
+    }
+
+    /// Undoes all parts but the first `kept`.
+    void rollBack(int kept) {
+        for (; parts > kept; parts--) {
+            byte[] key = key(parts - 1);
+            List<Mutation> write = decode(Objects.requireNonNull(tables.get(Table.META, key)));
+            write.add(new Mutation(Table.META, key, null));
+            tables.write(write);
+        }
+    }
+
+    private static byte[] key(int part) {
+        return ByteBuffer.allocate(PREFIX.length + Integer.BYTES)
+                .put(PREFIX)
+                .putInt(part)
+                .array();
+    }
+
+    private static byte[] encode(List<Mutation> mutations) {
+        int size = 0;
+        for (Mutation mutation : mutations) {
+            byte[] value = mutation.value();
+            size += 1 + 2 * Integer.BYTES + mutation.key().length + (value == null ? 0 : value.length);
+        }
+        ByteBuffer row = ByteBuffer.allocate(size);
+        for (Mutation mutation : mutations) {
+            byte[] value = mutation.value();
+            row.put((byte) TABLES.indexOf(mutation.table()));
+            row.putInt(mutation.key().length).put(mutation.key());
+            row.putInt(value == null ? -1 : value.length);
+            if (value != null) {
+                row.put(value);
+            }
+        }
+        return row.array();
+    }
+
+    private static List<Mutation> decode(byte[] bytes) {
+        List<Mutation> mutations = new ArrayList<>();
+        for (ByteBuffer row = ByteBuffer.wrap(bytes); row.hasRemaining(); ) {
+            Table table = TABLES.get(row.get());
+            byte[] key = take(row, row.getInt());
+            int length = row.getInt();
+            mutations.add(new Mutation(table, key, length < 0 ? null : take(row, length)));
+        }
+        return mutations;
+    }
+
+    private static byte[] take(ByteBuffer row, int length) {
+        byte[] bytes = new byte[length];
+        row.get(bytes);
+        return bytes;
+    }
+}

@@ -1,0 +1,193 @@
+package io.muster.mvcc.kv;
+
+import com.google.protobuf.ByteString;
+import io.muster.grpc.v3.CompactionResponse;
+import io.muster.grpc.v3.DeleteRangeRequest;
+import io.muster.grpc.v3.DeleteRangeResponse;
+import io.muster.grpc.v3.Event;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.PutResponse;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.ResponseMemory;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Overlay;
+import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.lease.Leases;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/// Makes the changes of one command, all at one new revision. After a failure, the caller must discard them.
+public final class KeyWriter {
+    private static final int DELETE_CHUNK_BYTES = 256 << 10;
+
+    private final Overlay tables;
+    private final Runnable spill;
+    private final long revision;
+    private final long maxEventBytes;
+    private final List<Event> events = new ArrayList<>();
+    private Keys keys;
+    private long eventBytes;
+    private int changes;
+
+    /// Starts a command.
+    ///
+    /// @param spill may write the overlay's changes and clear it; runs after each change, while no cursor is open
+    /// @param maxEventBytes beyond this size, events are not collected
+    public KeyWriter(Overlay tables, Totals totals, Runnable spill, long maxEventBytes) {
+        this.tables = tables;
+        this.spill = spill;
+        this.revision = totals.revision() + 1;
+        this.maxEventBytes = maxEventBytes;
+        this.keys = new Keys(tables, totals);
+    }
+
+    /// The keyspace with the changes so far.
+    public Keys keys() {
+        return keys;
+    }
+
+    /// Empty if nothing has changed, or if [#eventBytes] is above the limit.
+    public List<Event> events() {
+        return events;
+    }
+
+    public long eventBytes() {
+        return eventBytes;
+    }
+
+    public Result<PutResponse> put(PutRequest request, ResponseMemory memory) {
+        if (request.getLease() != 0 && !Leases.exists(tables, request.getLease())) {
+            return V3Error.LEASE_NOT_FOUND.result();
+        }
+        Version before = keys.newest(request.getKey());
+        PutResponse.Builder response = PutResponse.newBuilder();
+        ByteString value = request.getValue();
+        long lease = request.getLease();
+        if (before != null) {
+            value = request.getIgnoreValue() ? keys.value(before) : value;
+            lease = request.getIgnoreLease() ? before.lease() : lease;
+            if (request.getPrevKv()) {
+                V3Error error = memory.grow(before.heapBytes(true));
+                if (error != null) {
+                    return error.result();
+                }
+                response.setPrevKv(keys.load(before));
+            }
+        } else if (request.getIgnoreValue() || request.getIgnoreLease()) {
+            return V3Error.KEY_NOT_FOUND.result();
+        }
+        long create = before == null ? revision : before.create();
+        long number = before == null ? 1 : before.number() + 1;
+        var after = new Version(request.getKey(), create, revision, changes, number, lease, value.size());
+        change(request.getKey(), before, after, value.toByteArray());
+        return Result.of(response.setHeader(keys.header()).build());
+    }
+
+    public Result<DeleteRangeResponse> deleteRange(DeleteRangeRequest request, ResponseMemory memory) {
+        DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
+        int first = changes;
+        KeyRange rest = KeyRange.of(request.getKey(), request.getRangeEnd());
+        while (rest != null) {
+            List<Version> chunk = new ArrayList<>();
+            rest = readChunk(rest, chunk);
+            for (Version version : chunk) {
+                if (request.getPrevKv()) {
+                    V3Error error = memory.grow(version.heapBytes(true));
+                    if (error != null) {
+                        return error.result();
+                    }
+                    response.addPrevKvs(keys.load(version));
+                }
+                change(version.key(), version, null, new byte[0]);
+            }
+        }
+        return Result.of(
+                response.setDeleted(changes - first).setHeader(keys.header()).build());
+    }
+
+    /// Deletes those of the keys that exist.
+    public void delete(List<ByteString> names) {
+        for (ByteString key : names) {
+            Version before = keys.newest(key);
+            if (before != null) {
+                change(key, before, null, new byte[0]);
+            }
+        }
+    }
+
+    /// Compacts logically, with one seek. [Purger] deletes the rows.
+    public Result<CompactionResponse> compact(long at) {
+        Totals totals = keys.totals();
+        if (at <= totals.compactRevision()) {
+            return V3Error.COMPACTED.result();
+        }
+        if (at > totals.revision()) {
+            return V3Error.FUTURE_REVISION.result();
+        }
+        try (Cursor later = keys.changes(at + 1, 0, revision)) {
+            long compactedBytes = later.next() ? Change.read(later).historyBytes() : totals.historyBytes();
+            keys = new Keys(tables, totals.compacted(at, compactedBytes));
+        }
+        return Result.of(
+                CompactionResponse.newBuilder().setHeader(keys.header()).build());
+    }
+
+    /// Returns the rest of the range, or null at its end.
+    private @Nullable KeyRange readChunk(KeyRange range, List<Version> chunk) {
+        try (KeyCursor cursor = keys.scan(range, keys.totals().revision())) {
+            long bytes = 0;
+            while (cursor.next()) {
+                Version version = cursor.version();
+                if (bytes >= DELETE_CHUNK_BYTES) {
+                    return new KeyRange(version.key(), range.end());
+                }
+                chunk.add(version);
+                bytes += version.heapBytes(false);
+            }
+            return null;
+        }
+    }
+
+    private void change(ByteString key, @Nullable Version before, @Nullable Version after, byte[] value) {
+        var change = new Change(
+                revision, changes++, key, before, after, keys.totals().historyBytes());
+        byte[] row = change.row();
+        tables.put(Table.REVISIONS, RowKeys.change(revision, change.sub()), row);
+        if (before != null) {
+            tables.put(Table.VERSIONS, RowKeys.version(key, revision, change.sub()), before.row());
+        }
+        if (after == null) {
+            tables.delete(Table.LATEST, key.toByteArray());
+        } else {
+            tables.put(Table.LATEST, key.toByteArray(), after.row());
+            if (value.length > 0) {
+                tables.put(Table.VALUES, RowKeys.value(after), value);
+            }
+        }
+        moveLease(key, before == null ? 0 : before.lease(), after == null ? 0 : after.lease());
+        var checksum = new CRC32C();
+        checksum.update(row);
+        checksum.update(value);
+        keys = new Keys(tables, keys.totals().after(change, checksum.getValue()));
+        eventBytes += change.eventBytes(true);
+        if (eventBytes <= maxEventBytes) {
+            events.add(keys.event(change, true));
+        } else {
+            events.clear();
+        }
+        spill.run();
+    }
+
+    private void moveLease(ByteString key, long from, long to) {
+        if (from != to && from != 0) {
+            Leases.detach(tables, from, key);
+        }
+        if (from != to && to != 0) {
+            Leases.attach(tables, to, key);
+        }
+    }
+}

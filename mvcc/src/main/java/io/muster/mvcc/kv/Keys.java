@@ -1,0 +1,94 @@
+package io.muster.mvcc.kv;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.muster.grpc.v3.Event;
+import io.muster.grpc.v3.KeyValue;
+import io.muster.grpc.v3.ResponseHeader;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.backend.TableReader;
+import org.jspecify.annotations.Nullable;
+
+/// Reads versions, values and changes from tables in the state that `totals` describes.
+public record Keys(TableReader tables, Totals totals) {
+    /// A header with the newest revision.
+    public ResponseHeader header() {
+        return ResponseHeader.newBuilder().setRevision(totals.revision()).build();
+    }
+
+    @Nullable
+    Version newest(ByteString key) {
+        byte[] row = tables.get(Table.LATEST, key.toByteArray());
+        return row == null ? null : Version.read(key, row);
+    }
+
+    @Nullable
+    Version at(ByteString key, long revision) {
+        Version newest = newest(key);
+        if (revision >= totals.revision() || (newest != null && newest.mod() <= revision)) {
+            return newest;
+        }
+        byte[] from = RowKeys.version(key, revision + 1, 0);
+        try (Cursor rows = tables.scan(Table.VERSIONS, from, RowKeys.withEnd(from, Long.MAX_VALUE))) {
+            Version ended = rows.next() ? Version.read(key, rows.value()) : null;
+            return ended != null && ended.mod() <= revision ? ended : null;
+        }
+    }
+
+    KeyCursor scan(KeyRange range, long revision) {
+        if (range.isEmpty() || range.isSingle()) {
+            return new KeyCursor.Single(range.isEmpty() ? null : at(range.start(), revision));
+        }
+        ByteString end = range.end();
+        var latest = new KeyCursor.Newest(
+                tables.scan(Table.LATEST, range.start().toByteArray(), end == null ? null : end.toByteArray()));
+        if (revision >= totals.revision()) {
+            return latest;
+        }
+        Cursor versions = tables.scan(
+                Table.VERSIONS, RowKeys.version(range.start(), 0, 0), end == null ? null : RowKeys.version(end, 0, 0));
+        return new PastKeyCursor(latest, versions, revision);
+    }
+
+    /// The rows for [Change#read], from a position through revision `last`.
+    Cursor changes(long revision, int sub, long last) {
+        return tables.scan(Table.REVISIONS, RowKeys.change(revision, sub), RowKeys.change(last + 1, 0));
+    }
+
+    ByteString value(Version version) {
+        if (version.valueBytes() == 0) {
+            return ByteString.EMPTY;
+        }
+        byte[] value = tables.get(Table.VALUES, RowKeys.value(version));
+        if (value == null) {
+            throw new IllegalStateException("the v3 store lacks a value of revision " + version.mod()
+                    + "; replace this member or restore a backup");
+        }
+        return UnsafeByteOperations.unsafeWrap(value);
+    }
+
+    KeyValue load(Version version) {
+        return version.with(value(version));
+    }
+
+    /// The event of a change. As in etcd, `prev_kv` is from the previous revision, even if a key changes twice in one.
+    Event event(Change change, boolean prevKv) {
+        Event.Builder event = Event.newBuilder();
+        if (change.after() == null) {
+            event.setType(Event.EventType.DELETE)
+                    .setKv(KeyValue.newBuilder().setKey(change.key()).setModRevision(change.revision()));
+        } else {
+            event.setKv(load(change.after()));
+        }
+        Version before = prevKv && change.revision() > totals.compactRevision() ? change.before() : null;
+        if (before != null && before.mod() == change.revision()) {
+            before = at(change.key(), change.revision() - 1);
+        }
+        if (before != null) {
+            event.setPrevKv(load(before));
+        }
+        return event.build();
+    }
+}

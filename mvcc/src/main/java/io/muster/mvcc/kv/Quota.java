@@ -1,0 +1,42 @@
+package io.muster.mvcc.kv;
+
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.RequestOp;
+import io.muster.grpc.v3.TxnRequest;
+import java.util.List;
+
+/// How much a command may add to the store. As in etcd, a transaction costs as much as its larger branch.
+public final class Quota {
+    private Quota() {}
+
+    /// 0 for a command that is allowed on a full store.
+    public static long cost(V3Command command) {
+        return switch (command.getKindCase()) {
+            case PUT -> cost(command.getPut());
+            case TXN -> cost(command.getTxn());
+            case LEASE -> command.getLease().hasGrant() ? Version.OVERHEAD : 0;
+            default -> 0;
+        };
+    }
+
+    private static long cost(PutRequest put) {
+        return (long) Version.OVERHEAD + put.getKey().size() + put.getValue().size();
+    }
+
+    private static long cost(TxnRequest txn) {
+        return Math.max(cost(txn.getSuccessList()), cost(txn.getFailureList()));
+    }
+
+    private static long cost(List<RequestOp> ops) {
+        long sum = 0;
+        for (RequestOp op : ops) {
+            if (op.hasRequestPut()) {
+                sum += cost(op.getRequestPut());
+            } else if (op.hasRequestTxn()) {
+                sum += cost(op.getRequestTxn());
+            }
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,186 @@
+package io.muster.mvcc.kv;
+
+import com.google.protobuf.ByteString;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeRequest.SortOrder;
+import io.muster.grpc.v3.RangeRequest.SortTarget;
+import io.muster.grpc.v3.RangeResponse;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.ResponseMemory;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/// Answers one range request. It holds no more keys than the limit, and reads only the values that it returns or sorts
+/// by.
+public final class RangeQuery {
+    /// `value` is empty unless the keys are sorted by it.
+    private record Hit(Version version, ByteString value) {}
+
+    private final Keys keys;
+    private final RangeRequest request;
+    private final ResponseMemory memory;
+    private final long limit;
+    private final boolean byValue;
+    private final List<Hit> hits = new ArrayList<>();
+    private long seen;
+    private long matches;
+    private boolean exhausted;
+
+    private RangeQuery(Keys keys, RangeRequest request, ResponseMemory memory) {
+        this.keys = keys;
+        this.request = request;
+        this.memory = memory;
+        this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        this.byValue = request.getSortTarget() == SortTarget.VALUE;
+    }
+
+    /// Reads a range.
+    ///
+    /// @param counts null while the newest revision may still change
+    public static Result<RangeResponse> run(
+            Keys keys, RangeRequest request, ResponseMemory memory, @Nullable RangeCounts counts) {
+        long newest = keys.totals().revision();
+        long revision = request.getRevision() > 0 ? request.getRevision() : newest;
+        if (revision > newest) {
+            return V3Error.FUTURE_REVISION.result();
+        }
+        if (revision < keys.totals().compactRevision()) {
+            return V3Error.COMPACTED.result();
+        }
+        return new RangeQuery(keys, request, memory).run(revision, counts);
+    }
+
+    private Result<RangeResponse> run(long revision, @Nullable RangeCounts counts) {
+        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
+        boolean inKeyOrder = request.getSortTarget() == SortTarget.KEY && request.getSortOrder() != SortOrder.DESCEND;
+        long count;
+        try (KeyCursor cursor = keys.scan(range, revision)) {
+            V3Error error = request.getCountOnly() ? null : inKeyOrder ? takeFirst(cursor) : takeSorted(cursor);
+            if (error != null) {
+                return error.result();
+            }
+            if (exhausted || counts == null || range.isSingle()) {
+                count = seen;
+                while (!exhausted && cursor.next()) {
+                    count++;
+                }
+            } else {
+                count = counts.count(keys, range, revision, cursor, seen);
+                counts.remember(range, revision, count);
+                if (inKeyOrder && !isFiltered() && !hits.isEmpty()) {
+                    // Clients start the next page right after the last key.
+                    ByteString next = hits.getLast().version().key().concat(ByteString.copyFrom(new byte[1]));
+                    counts.remember(new KeyRange(next, range.end()), revision, count - hits.size());
+                }
+            }
+        }
+        return respond(count);
+    }
+
+    private @Nullable V3Error takeFirst(KeyCursor cursor) {
+        for (Version version = nextMatch(cursor); version != null && matches <= limit; version = nextMatch(cursor)) {
+            V3Error error = memory.grow(version.heapBytes(false));
+            if (error != null) {
+                return error;
+            }
+            hits.add(new Hit(version, ByteString.EMPTY));
+        }
+        return null;
+    }
+
+    private @Nullable V3Error takeSorted(KeyCursor cursor) {
+        // Without an order or a filter, etcd sorts only the first `limit + 1` keys.
+        boolean sortsAll = request.getSortOrder() != SortOrder.NONE || isFiltered();
+        Comparator<Hit> order = order();
+        var best = new PriorityQueue<>(order.reversed());
+        long held = 0;
+        long granted = 0;
+        for (Version version = nextMatch(cursor); version != null; version = nextMatch(cursor)) {
+            best.add(new Hit(version, byValue ? keys.value(version) : ByteString.EMPTY));
+            held += version.heapBytes(byValue);
+            if (matches > limit) {
+                held -= best.remove().version().heapBytes(byValue);
+            }
+            V3Error error = held > granted ? memory.grow(held - granted) : null;
+            if (error != null) {
+                return error;
+            }
+            granted = Math.max(granted, held);
+            if (matches > limit && !sortsAll) {
+                break;
+            }
+        }
+        hits.addAll(best);
+        hits.sort(order);
+        return null;
+    }
+
+    private Result<RangeResponse> respond(long count) {
+        RangeResponse.Builder response = RangeResponse.newBuilder()
+                .setHeader(keys.header())
+                .setCount(count)
+                .setMore(matches > limit);
+        boolean load = !request.getKeysOnly() && !byValue;
+        if (load) {
+            long valueBytes = 0;
+            for (Hit hit : hits) {
+                valueBytes += hit.version().valueBytes();
+            }
+            V3Error error = memory.grow(valueBytes);
+            if (error != null) {
+                return error.result();
+            }
+        }
+        for (Hit hit : hits) {
+            Version version = hit.version();
+            response.addKvs(
+                    load ? keys.load(version) : version.with(request.getKeysOnly() ? ByteString.EMPTY : hit.value()));
+        }
+        return Result.of(response.build());
+    }
+
+    private @Nullable Version nextMatch(KeyCursor cursor) {
+        while (cursor.next()) {
+            seen++;
+            Version version = cursor.version();
+            if (within(version.mod(), request.getMinModRevision(), request.getMaxModRevision())
+                    && within(version.create(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
+                matches++;
+                return version;
+            }
+        }
+        exhausted = true;
+        return null;
+    }
+
+    private static boolean within(long revision, long min, long max) {
+        return revision >= min && (max == 0 || revision <= max);
+    }
+
+    private boolean isFiltered() {
+        return request.getMinModRevision() != 0
+                || request.getMaxModRevision() != 0
+                || request.getMinCreateRevision() != 0
+                || request.getMaxCreateRevision() != 0;
+    }
+
+    /// Ties are in key order, in both directions.
+    private Comparator<Hit> order() {
+        Comparator<Hit> byKey = Comparator.comparing(hit -> hit.version().key(), KeyRange.ORDER);
+        Comparator<Hit> target =
+                switch (request.getSortTarget()) {
+                    case KEY, UNRECOGNIZED -> byKey;
+                    case VERSION ->
+                        Comparator.comparingLong(hit -> hit.version().number());
+                    case CREATE -> Comparator.comparingLong(hit -> hit.version().create());
+                    case MOD -> Comparator.comparingLong(hit -> hit.version().mod());
+                    case VALUE -> Comparator.comparing(Hit::value, KeyRange.ORDER);
+                };
+        return (request.getSortOrder() == SortOrder.DESCEND ? target.reversed() : target).thenComparing(byKey);
+    }
+}

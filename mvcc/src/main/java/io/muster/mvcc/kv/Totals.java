@@ -1,0 +1,62 @@
+package io.muster.mvcc.kv;
+
+import java.nio.ByteBuffer;
+
+/// The revisions and sizes of the keyspace.
+///
+/// @param compactRevision -1 before the first compaction, as in etcd
+/// @param liveBytes the size of the newest versions
+/// @param historyBytes the size of all versions that were ever replaced or deleted, and of all deletions
+/// @param compactedBytes the part of `historyBytes` that is compacted
+/// @param digest a running checksum of all changes
+public record Totals(
+        long revision,
+        long compactRevision,
+        long keys,
+        long liveBytes,
+        long historyBytes,
+        long compactedBytes,
+        long digest) {
+    public static final Totals EMPTY = new Totals(1, -1, 0, 0, 0, 0, 0);
+    public static final int BYTES = 7 * Long.BYTES;
+
+    private static final long DIGEST_MULTIPLIER = 0x9e3779b97f4a7c15L;
+
+    public static Totals read(ByteBuffer row) {
+        return new Totals(
+                row.getLong(),
+                row.getLong(),
+                row.getLong(),
+                row.getLong(),
+                row.getLong(),
+                row.getLong(),
+                row.getLong());
+    }
+
+    public void write(ByteBuffer row) {
+        row.putLong(revision).putLong(compactRevision).putLong(keys);
+        row.putLong(liveBytes).putLong(historyBytes).putLong(compactedBytes).putLong(digest);
+    }
+
+    public long logicalBytes() {
+        return liveBytes + historyBytes - compactedBytes;
+    }
+
+    Totals after(Change change, long checksum) {
+        long replaced = change.before() == null ? 0 : change.before().logicalBytes();
+        long added = change.after() == null ? 0 : change.after().logicalBytes();
+        long deletion = change.after() == null ? Version.OVERHEAD + change.key().size() : 0;
+        return new Totals(
+                change.revision(),
+                compactRevision,
+                keys + change.addedKeys(),
+                liveBytes + added - replaced,
+                historyBytes + replaced + deletion,
+                compactedBytes,
+                (digest + checksum) * DIGEST_MULTIPLIER);
+    }
+
+    Totals compacted(long at, long bytes) {
+        return new Totals(revision, at, keys, liveBytes, historyBytes, bytes, digest);
+    }
+}
