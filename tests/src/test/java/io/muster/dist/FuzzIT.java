@@ -29,6 +29,7 @@ class FuzzIT {
                 Duration.ofMinutes(10));
 
         assertEquals(0, fuzz.exitCode(), fuzz.output() + fuzz.errors());
+        assertTrue(fuzz.output().contains("5000 v3 operations, no unexplained difference\n"), fuzz.output());
         assertTrue(fuzz.output().endsWith("5000 operations, no unexplained difference\n"), fuzz.output());
     }
 }

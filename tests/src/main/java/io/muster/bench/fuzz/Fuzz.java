@@ -5,6 +5,7 @@ import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
 import io.muster.bench.StaticCluster;
+import io.muster.bench.fuzz.v3.V3Fuzz;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -36,12 +37,19 @@ public final class Fuzz {
 
     /// The command line options.
     ///
+    /// @param apis `v2`, `v3` or both
     /// @param against the base URL of a running etcd without other writers; by default the fuzzer starts one
     /// @param lanes the number of concurrent pairs of servers; one with a given reference
     /// @param findings the number of differences after which to stop
     /// @param record the directory for the evidence of each explanation
     private record Options(
-            Optional<String> against, int operations, long seed, int lanes, int findings, Optional<Path> record) {
+            List<String> apis,
+            Optional<String> against,
+            int operations,
+            long seed,
+            int lanes,
+            int findings,
+            Optional<Path> record) {
         private static final int OPERATIONS = 5_000;
         private static final int LANES = 4;
 
@@ -50,11 +58,26 @@ public final class Fuzz {
         /// @throws IllegalArgumentException naming the wrong argument
         static Options parse(String[] args) {
             BenchOptions given = new BenchOptions(
-                    args, "--against=URL", "--ops=N", "--seed=S", "--lanes=N", "--findings=N", "--record=DIRECTORY");
+                    args,
+                    "--api=v2,v3",
+                    "--against=URL",
+                    "--ops=N",
+                    "--seed=S",
+                    "--lanes=N",
+                    "--findings=N",
+                    "--record=DIRECTORY");
             Optional<String> against = given.text("--against").map(url -> url.replaceAll("/+$", ""));
             long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
             int lanes = Math.clamp(given.number("--lanes", LANES), 1, 64);
+            List<String> apis = given.list("--api", against.isPresent() ? List.of("v2") : List.of("v2", "v3"));
+            if (!List.of("v2", "v3").containsAll(apis)) {
+                throw new IllegalArgumentException("--api takes v2, v3 or v2,v3, not " + String.join(",", apis));
+            }
+            if (against.isPresent() && apis.contains("v3")) {
+                throw new IllegalArgumentException("--against works only with --api=v2; v3 needs a new etcd");
+            }
             return new Options(
+                    apis,
                     against,
                     given.number("--ops", OPERATIONS),
                     given.number("--seed", seed, Long.MIN_VALUE, Long.MAX_VALUE),
@@ -79,6 +102,11 @@ public final class Fuzz {
     }
 
     private boolean start() throws IOException {
+        return (!options.apis().contains("v3") || V3Fuzz.run(out, etcd(), options.operations(), options.seed()))
+                && (!options.apis().contains("v2") || compareV2());
+    }
+
+    private boolean compareV2() throws IOException {
         out.printf(
                 "seed %d, %d operations against %s%n",
                 options.seed(), options.operations(), options.against().orElseGet(() -> "etcd " + etcd().version()));

@@ -1,0 +1,63 @@
+package io.muster.bench.fuzz.v3;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.muster.grpc.client.V3Channel;
+import io.muster.grpc.v3.HashKVResponse;
+import io.muster.grpc.v3.LeaseLeasesResponse;
+import io.muster.grpc.v3.LeaseStatus;
+import io.muster.grpc.v3.LeaseTimeToLiveResponse;
+import io.muster.grpc.v3.ResponseHeader;
+import java.util.Comparator;
+
+/// Replies without what must differ between two servers: IDs, terms, the time left, and the order of sets.
+final class Normalized {
+    private Normalized() {}
+
+    static V3Channel.Reply of(V3Channel.Reply reply) {
+        return reply instanceof V3Channel.Reply.Response(Message message)
+                ? new V3Channel.Reply.Response(of(message))
+                : reply;
+    }
+
+    /// The revision in a response's header; 0 for none.
+    static long revision(V3Channel.Reply reply) {
+        return reply instanceof V3Channel.Reply.Response(Message message)
+                ? header(message).getRevision()
+                : 0;
+    }
+
+    private static Message of(Message response) {
+        Message.Builder builder =
+                switch (response) {
+                    case LeaseTimeToLiveResponse lease ->
+                        lease.toBuilder()
+                                .setTTL(Long.signum(lease.getTTL()))
+                                .clearKeys()
+                                .addAllKeys(lease.getKeysList().stream()
+                                        .sorted(ByteString.unsignedLexicographicalComparator())
+                                        .toList());
+                    case LeaseLeasesResponse list ->
+                        list.toBuilder()
+                                .clearLeases()
+                                .addAllLeases(list.getLeasesList().stream()
+                                        .sorted(Comparator.comparingLong(LeaseStatus::getID))
+                                        .toList());
+                    // A field of etcd 3.6.
+                    case HashKVResponse hash -> hash.toBuilder().clearHashRevision();
+                    default -> response.toBuilder();
+                };
+        ResponseHeader header = header(response);
+        ResponseHeader.Builder presence = header.toBuilder()
+                .setClusterId(header.getClusterId() == 0 ? 0 : 1)
+                .setMemberId(header.getMemberId() == 0 ? 0 : 1)
+                .setRaftTerm(header.getRaftTerm() == 0 ? 0 : 1);
+        return builder.setField(response.getDescriptorForType().findFieldByName("header"), presence.build())
+                .build();
+    }
+
+    private static ResponseHeader header(Message response) {
+        return (ResponseHeader)
+                response.getField(response.getDescriptorForType().findFieldByName("header"));
+    }
+}
