@@ -71,7 +71,7 @@ public final class TestMember implements AutoCloseable {
         answer(methodAndPath, status, body, Map.of());
     }
 
-    void answer(String methodAndPath, int status, String body, Map<String, String> headers) {
+    public void answer(String methodAndPath, int status, String body, Map<String, String> headers) {
         canned.put(methodAndPath, new Answered(status, body, headers));
     }
 

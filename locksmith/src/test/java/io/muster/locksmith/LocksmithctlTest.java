@@ -107,6 +107,15 @@ class LocksmithctlTest {
     }
 
     @Test
+    void learnerThatIsDownBlocksNoReboot() {
+        String members = """
+                {"members":[{"id":"1","name":"one","peerURLs":[],"clientURLs":["%s"]},
+                {"id":"2","name":"two","peerURLs":[],"clientURLs":[]}]}""".formatted(member.url());
+        member.answer("GET /v2/members", 200, members, Map.of("X-Muster-Learners", "2"));
+        assertEquals(Told.silent(), run("lock"));
+    }
+
+    @Test
     void unreachableMembersAreUpIfTheEndpointIsConnectedToThem() {
         advertise("http://127.0.0.1:1", "1.0");
         assertEquals(Told.silent(), run("lock"));

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class PeerTraffic {
     private final MeterRegistry meters;
     private final Map<Long, Counter> sent = new ConcurrentHashMap<>();
+    private final Map<Long, Counter> failed = new ConcurrentHashMap<>();
     private final Map<Long, Gauge> reached = new ConcurrentHashMap<>();
     private final Map<Long, Counter> received = new ConcurrentHashMap<>();
 
@@ -36,17 +37,23 @@ final class PeerTraffic {
     }
 
     void sent(long to, int bytes) {
-        sent.computeIfAbsent(to, id -> counter("sent", "Bytes sent to a peer.", "To", id))
+        sent.computeIfAbsent(to, id -> counter("sent_bytes", "Bytes sent to a peer.", "To", id))
                 .increment(bytes);
+    }
+
+    void failed(long to) {
+        failed.computeIfAbsent(
+                        to, id -> counter("sent_failures", "Messages that could not be sent to a peer.", "To", id))
+                .increment();
     }
 
     void received(long from, int bytes) {
-        received.computeIfAbsent(from, id -> counter("received", "Bytes received from a peer.", "From", id))
+        received.computeIfAbsent(from, id -> counter("received_bytes", "Bytes received from a peer.", "From", id))
                 .increment(bytes);
     }
 
-    private Counter counter(String direction, String help, String end, long id) {
-        return Counter.builder("etcd_network_peer_" + direction + "_bytes")
+    private Counter counter(String name, String help, String end, long id) {
+        return Counter.builder("etcd_network_peer_" + name)
                 .description(help)
                 .tag(end, Long.toHexString(id))
                 .register(meters);

@@ -71,6 +71,8 @@ public final class SocketLinks implements PeerLinks {
         boolean sent = link != null && filter.passes(settings.selfId(), to) && link.send(frame);
         if (sent) {
             traffic.sent(to, bytes);
+        } else if (link != null) {
+            traffic.failed(to);
         }
         return sent;
     }

@@ -51,6 +51,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /// Real members in this process, on real sockets and real disks, that can be stopped, restarted and isolated.
@@ -168,11 +169,21 @@ public final class TestCluster implements AutoCloseable {
 
     /// Has a member added by way of another, and tells its id; it is not started.
     public long add(long via) {
+        return add(via, MemberChange.Add::new);
+    }
+
+    /// Adds a learner, once the cluster version allows it, and returns its ID; it is not started.
+    public long addLearner(long via) {
+        eventually("the cluster version", () -> member(via).cluster().version() >= V3Log.CLUSTER_VERSION);
+        return add(via, learner -> new MemberChange.AddLearner(learner, 1));
+    }
+
+    private long add(long via, Function<MemberInfo, MemberChange> addition) {
         long id = 1L + founders.size() + joiners.size();
         MemberInfo joiner = newcomer(id);
         joiners.add(joiner);
         MemberInfo nameless = new MemberInfo(id, "", joiner.peerUrls(), List.of());
-        assertEquals(MemberVerdict.DONE, change(via, new MemberChange.Add(nameless)));
+        assertEquals(MemberVerdict.DONE, change(via, addition.apply(nameless)));
         metByJoiners.put(id, member(via).members());
         return id;
     }

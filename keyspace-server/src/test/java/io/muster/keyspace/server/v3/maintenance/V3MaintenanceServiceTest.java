@@ -1,0 +1,172 @@
+package io.muster.keyspace.server.v3.maintenance;
+
+import static io.muster.keyspace.server.raft.TestCluster.await;
+import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.keyspace.server.v3.TestClient.bytes;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.grpc.v3.AlarmMember;
+import io.muster.grpc.v3.AlarmRequest;
+import io.muster.grpc.v3.AlarmRequest.AlarmAction;
+import io.muster.grpc.v3.AlarmResponse;
+import io.muster.grpc.v3.AlarmType;
+import io.muster.grpc.v3.DefragmentRequest;
+import io.muster.grpc.v3.DefragmentResponse;
+import io.muster.grpc.v3.DowngradeRequest;
+import io.muster.grpc.v3.HashKVRequest;
+import io.muster.grpc.v3.HashKVResponse;
+import io.muster.grpc.v3.HashRequest;
+import io.muster.grpc.v3.HashResponse;
+import io.muster.grpc.v3.HealthCheckRequest;
+import io.muster.grpc.v3.HealthCheckResponse;
+import io.muster.grpc.v3.HealthCheckResponse.ServingStatus;
+import io.muster.grpc.v3.MemberListRequest;
+import io.muster.grpc.v3.MemberListResponse;
+import io.muster.grpc.v3.MoveLeaderRequest;
+import io.muster.grpc.v3.MoveLeaderResponse;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.SnapshotRequest;
+import io.muster.grpc.v3.SnapshotResponse;
+import io.muster.grpc.v3.StatusRequest;
+import io.muster.grpc.v3.StatusResponse;
+import io.muster.keyspace.server.v3.TestClient;
+import io.muster.keyspace.server.v3.V3Cluster;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class V3MaintenanceServiceTest {
+    @TempDir
+    Path root;
+
+    @Test
+    void singleMemberReportsItsStateAlarmsAndRefusals() {
+        try (V3Cluster cluster = V3Cluster.start(root, 1)) {
+            TestClient client = cluster.client(1);
+            StatusResponse empty = status(client);
+            assertEquals("3.5.30", empty.getVersion());
+            assertEquals(1, empty.getLeader());
+            assertEquals(1, empty.getHeader().getRevision());
+            assertTrue(empty.getDbSize() >= empty.getDbSizeInUse() && empty.getDbSizeInUse() > 0, empty::toString);
+            assertEquals(List.of(), empty.getErrorsList());
+
+            client.put("a", "x".repeat(100_000));
+            client.call(DefragmentRequest.getDefaultInstance(), DefragmentResponse.class);
+            StatusResponse filled = status(client);
+            assertTrue(
+                    filled.getDbSize() >= filled.getDbSizeInUse() && filled.getDbSizeInUse() > 100_000,
+                    filled::toString);
+
+            var raised = List.of(AlarmMember.newBuilder()
+                    .setMemberID(-1)
+                    .setAlarm(AlarmType.NOSPACE)
+                    .build());
+            assertEquals(raised, alarm(client, AlarmAction.ACTIVATE, AlarmType.NOSPACE));
+            assertEquals(raised, alarm(client, AlarmAction.GET, AlarmType.NONE));
+            assertEquals(List.of(), alarm(client, AlarmAction.GET, AlarmType.CORRUPT));
+            assertEquals(
+                    List.of("memberID:18446744073709551615 alarm:NOSPACE "),
+                    status(client).getErrorsList());
+            assertEquals(
+                    V3Error.NO_SPACE,
+                    client.error(PutRequest.newBuilder().setKey(bytes("a")).build()));
+            assertEquals(raised, alarm(client, AlarmAction.DEACTIVATE, AlarmType.NOSPACE));
+            client.put("a", "1");
+
+            assertEquals(
+                    V3Error.Code.UNIMPLEMENTED,
+                    client.error(DowngradeRequest.getDefaultInstance()).code());
+            V3Error snapshot = client.open(SnapshotRequest.class, SnapshotResponse.class)
+                    .awaitEnd()
+                    .orElseThrow();
+            assertEquals(V3Error.Code.UNIMPLEMENTED, snapshot.code());
+            assertTrue(snapshot.text().contains("etcdctl snapshot save"), snapshot.text());
+        }
+    }
+
+    @Test
+    void twoMembersHaveEqualHashesMoveTheLeaderAndRespondWithoutQuorum() {
+        try (V3Cluster cluster = V3Cluster.start(root, 2)) {
+            long leader = cluster.members().awaitLeader();
+            long follower = 3 - leader;
+            TestClient one = cluster.client(leader);
+            TestClient other = cluster.client(follower);
+            long first = one.put("a", "1");
+            one.put("a", "2");
+            other.get("a");
+
+            assertEquals(hashKv(one, first).getHash(), hashKv(other, first).getHash());
+            assertNotEquals(hashKv(one, first).getHash(), hashKv(one, 0).getHash());
+            assertEquals(follower, hashKv(other, first).getHeader().getMemberId());
+            assertEquals(
+                    V3Error.FUTURE_REVISION,
+                    one.error(HashKVRequest.newBuilder().setRevision(99).build()));
+            assertEquals(
+                    one.call(HashRequest.getDefaultInstance(), HashResponse.class)
+                            .getHash(),
+                    other.call(HashRequest.getDefaultInstance(), HashResponse.class)
+                            .getHash());
+
+            assertEquals(V3Error.NOT_LEADER, other.error(move(leader)));
+            assertEquals(V3Error.BAD_LEADER_TRANSFEREE, one.error(move(9)));
+            one.call(move(leader), MoveLeaderResponse.class);
+            eventually(
+                    "the move",
+                    () -> await(cluster.client(cluster.members().awaitLeader())
+                                    .start(move(follower), MoveLeaderResponse.class))
+                            instanceof Result.Ok<?>);
+            assertEquals(follower, status(one).getLeader());
+
+            cluster.stop(leader);
+            cluster.stop(follower);
+            cluster.startMember(leader);
+            TestClient alone = cluster.client(leader);
+            assertEquals(List.of("etcdserver: no leader"), status(alone).getErrorsList());
+            assertEquals(
+                    2,
+                    alone.call(MemberListRequest.getDefaultInstance(), MemberListResponse.class)
+                            .getMembersCount());
+            assertHealthy(alone);
+        }
+    }
+
+    private static void assertHealthy(TestClient client) {
+        var server = HealthCheckRequest.getDefaultInstance();
+        var unknown = HealthCheckRequest.newBuilder().setService("other").build();
+        assertEquals(
+                ServingStatus.SERVING,
+                client.call(server, HealthCheckResponse.class).getStatus());
+        assertEquals(V3Error.Code.NOT_FOUND, client.error(unknown).code());
+        try (var known = client.open(HealthCheckRequest.class, HealthCheckResponse.class);
+                var other = client.open(HealthCheckRequest.class, HealthCheckResponse.class)) {
+            known.request(server);
+            other.request(unknown);
+            assertEquals(ServingStatus.SERVING, known.next().getStatus());
+            assertEquals(ServingStatus.SERVICE_UNKNOWN, other.next().getStatus());
+        }
+    }
+
+    private static StatusResponse status(TestClient client) {
+        return client.call(StatusRequest.getDefaultInstance(), StatusResponse.class);
+    }
+
+    private static List<AlarmMember> alarm(TestClient client, AlarmAction action, AlarmType type) {
+        var request = AlarmRequest.newBuilder().setAction(action).setAlarm(type).setMemberID(-1);
+        return client.call(request.build(), AlarmResponse.class).getAlarmsList();
+    }
+
+    private static HashKVResponse hashKv(TestClient client, long revision) {
+        return client.call(HashKVRequest.newBuilder().setRevision(revision).build(), HashKVResponse.class);
+    }
+
+    private static MoveLeaderRequest move(long target) {
+        return MoveLeaderRequest.newBuilder().setTargetID(target).build();
+    }
+}
