@@ -12,6 +12,10 @@ import io.muster.keyspace.server.v3.kv.V3KvService;
 import io.muster.keyspace.server.v3.lease.V3LeaseService;
 import io.muster.keyspace.server.v3.maintenance.V3HealthService;
 import io.muster.keyspace.server.v3.maintenance.V3MaintenanceService;
+import io.muster.keyspace.server.v3.recipes.KeyQueues;
+import io.muster.keyspace.server.v3.recipes.V3ElectionService;
+import io.muster.keyspace.server.v3.recipes.V3LockService;
+import io.muster.keyspace.server.v3.watch.V3WatchService;
 import io.muster.mvcc.api.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +35,12 @@ public final class V3Services {
 
         V3LeaseService leases = new V3LeaseService(context);
         all.add(leases);
+
+        V3WatchService watches = new V3WatchService(context, gate);
+        KeyQueues queues = new KeyQueues(context, kv, leases, watches);
+        all.add(watches);
+        all.add(new V3LockService(context, kv, queues));
+        all.add(new V3ElectionService(context, kv, watches, queues));
 
         all.add(new V3ClusterService(context));
         all.add(new V3MaintenanceService(context));

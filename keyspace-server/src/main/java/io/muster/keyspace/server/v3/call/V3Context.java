@@ -10,11 +10,13 @@ import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// What every service needs.
 ///
@@ -46,6 +48,11 @@ public record V3Context(
 
     public boolean isLeader() {
         return member.status().role() == MemberRole.LEADER;
+    }
+
+    /// Why an identity that was admitted earlier may not read a range at present; null if it may. No I/O.
+    public @Nullable V3Error checkRead(Identity identity, KeyRange range) {
+        return log.state().auth().checkRead(identity, range);
     }
 
     /// Proposes a command. The response's header has only the revision.

@@ -1,0 +1,152 @@
+package io.muster.keyspace.server.v3.watch;
+
+import io.muster.grpc.v3.Event;
+import io.muster.grpc.v3.ResponseHeader;
+import io.muster.keyspace.server.v3.call.V3Context;
+import io.muster.keyspace.server.v3.watch.RangeIndex.Group;
+import io.muster.mvcc.api.EventPage;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.Revision;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Gives new revisions to the synced watches, and remembers the last ones.
+final class LiveEvents {
+    /// A response ends after the revision that exceeds this size.
+    static final int RESPONSE_BYTES = 256 << 10;
+
+    /// Up to this backlog each revision has its own response, as in etcd. Beyond it, fewer responses help to keep up.
+    private static final int SMALL_BACKLOG = 16;
+
+    private static final int RECENT_BYTES = 1 << 20;
+
+    private final V3Context context;
+    private final RangeIndex<V3Watch> index;
+    private final Map<V3Watch, Group<V3Watch>> watches = new LinkedHashMap<>();
+
+    /// Consecutive revisions up to [#revision]. Without them, a watch that reads from the store might never catch up
+    /// with a steady flow of writes.
+    private final Deque<Revision> recent = new ArrayDeque<>();
+
+    private long recentBytes;
+    private long revision;
+
+    LiveEvents(V3Context context) {
+        this.context = context;
+        this.index = new RangeIndex<>(context.scheduler()::random);
+    }
+
+    /// The revision up to which all synced watches have got their events.
+    long revision() {
+        return revision;
+    }
+
+    void add(V3Watch watch) {
+        watches.put(watch, index.add(watch.range, watch));
+    }
+
+    void remove(V3Watch watch) {
+        Group<V3Watch> group = watches.remove(watch);
+        if (group != null) {
+            index.remove(group, watch);
+        }
+    }
+
+    void dispatch(RevisionInbox.Batch batch) {
+        long maxBytes = batch.revisions().size() > SMALL_BACKLOG ? RESPONSE_BYTES : 0;
+        Map<Group<V3Watch>, List<Event>> matches = new LinkedHashMap<>();
+        long bytes = 0;
+        for (Revision next : batch.revisions()) {
+            if (next.number() <= revision) {
+                continue;
+            }
+            if (bytes > maxBytes || next.number() > revision + 1) {
+                deliver(matches);
+                bytes = 0;
+                skipTo(next.number() - 1);
+            }
+            for (Event event : next.events()) {
+                index.visit(event.getKv().getKey(), group -> matches.computeIfAbsent(group, _ -> new ArrayList<>())
+                        .add(event));
+            }
+            revision = next.number();
+            bytes += remember(next);
+        }
+        deliver(matches);
+        skipTo(batch.upTo());
+    }
+
+    /// The events from a revision on, with `prev_kv`; null if they are not in memory.
+    @Nullable
+    EventPage recent(KeyRange range, long from) {
+        if (recent.isEmpty() || from < recent.getFirst().number()) {
+            return null;
+        }
+        List<Revision> found = new ArrayList<>();
+        for (Revision candidate : recent.reversed()) {
+            if (candidate.number() < from) {
+                break;
+            }
+            List<Event> events = candidate.events().stream()
+                    .filter(event -> range.contains(event.getKv().getKey()))
+                    .toList();
+            if (!events.isEmpty()) {
+                found.add(new Revision(candidate.number(), events));
+            }
+        }
+        return new EventPage(found.reversed(), revision + 1, 0);
+    }
+
+    private long remember(Revision next) {
+        long bytes = RevisionInbox.bytes(next.events());
+        recent.add(next);
+        recentBytes += bytes;
+        while (recentBytes > RECENT_BYTES) {
+            recentBytes -= RevisionInbox.bytes(recent.remove().events());
+        }
+        return bytes;
+    }
+
+    private void deliver(Map<Group<V3Watch>, List<Event>> matches) {
+        if (matches.isEmpty()) {
+            return;
+        }
+        ResponseHeader header = context.header(revision);
+        matches.forEach((group, events) -> {
+            List<Event> plain = null;
+            for (V3Watch watch : group.members()) {
+                if (watch.lagging) {
+                    continue;
+                }
+                if (watch.prevKv) {
+                    watch.session.offer(watch, events, header);
+                } else {
+                    plain = plain == null ? V3Watch.withoutPrevKv(events) : plain;
+                    watch.session.offer(watch, plain, header);
+                }
+            }
+        });
+        matches.clear();
+    }
+
+    /// Passes over revisions that only the store has.
+    private void skipTo(long last) {
+        if (last <= revision) {
+            return;
+        }
+        long first = revision + 1;
+        revision = last;
+        recent.clear();
+        recentBytes = 0;
+        for (V3Watch watch : watches.keySet()) {
+            if (!watch.lagging && watch.next <= last) {
+                watch.session.backlog().add(watch, Math.max(watch.next, first));
+            }
+        }
+    }
+}
