@@ -10,6 +10,8 @@ public enum Audience {
     KEY_USERS,
     /// Clients that name a discovery token. The route serves only that token's keys.
     TOKEN_HOLDERS,
+    /// Whoever the v3 API admits. It identifies callers itself, after their request has arrived.
+    V3_USERS,
     /// Whoever the member behind a proxy admits.
     UPSTREAM_USERS,
     /// The port's administrator: root while authentication is enabled, or the holder of the port's secret. Other

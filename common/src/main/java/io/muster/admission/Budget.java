@@ -24,7 +24,12 @@ public class Budget {
 
     /// Takes several units, or none.
     public final boolean enter(long units) {
-        if (used.addAndGet(units) <= most) {
+        return enter(units, 0);
+    }
+
+    /// Takes several units if at least `spare` remain for others.
+    public final boolean enter(long units, long spare) {
+        if (used.addAndGet(units) <= most - spare) {
             return true;
         }
         used.addAndGet(-units);

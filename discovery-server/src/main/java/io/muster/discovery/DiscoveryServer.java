@@ -29,6 +29,7 @@ import io.muster.discovery.page.PageHandler;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.v3.V3Api;
+import io.muster.grpc.ClientPolicy;
 import io.muster.grpc.GrpcPort;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
@@ -219,8 +220,10 @@ public final class DiscoveryServer implements AutoCloseable {
                         metrics.meters()),
                 usage.bodyBytes,
                 usage.responseBytes,
+                usage.responseBytes,
                 edge.port().patience(),
-                usage::clientWasTooSlow);
+                usage::clientWasTooSlow,
+                ClientPolicy.STRICT);
     }
 
     // A deployment without limits needs the flags that restore that.

@@ -12,17 +12,20 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
+import io.muster.admission.Allowance;
 import io.muster.admission.Audience;
 import io.muster.admission.Body;
 import io.muster.admission.Route;
 import io.muster.admission.RouteTable;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The calls of a port's clients. Each passes the entrance, and then goes to who serves its method.
@@ -44,9 +47,8 @@ final class Calls extends HandlerRegistry {
     private static final String POST = "POST";
     private static final int PAUSE_SECONDS = 1;
 
-    // No method checks credentials.
-    private final RouteTable<String, ServerMethodDefinition<?, ?>> methods =
-            new RouteTable<>("grpc", Set.of(Audience.ANYONE, Audience.TOKEN_HOLDERS));
+    private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    private final Map<String, Metadata.Key<String>> headerKeys = new ConcurrentHashMap<>();
     private final GrpcPort.Limits limits;
     private final Entrance entrance;
     private final String otherwise;
@@ -55,22 +57,27 @@ final class Calls extends HandlerRegistry {
         this.limits = limits;
         this.entrance = entrance;
         this.otherwise = services.otherwise();
+        // The table checks and logs the routes. This port identifies nobody, so each method checks its own callers.
+        RouteTable<String, ServerMethodDefinition<?, ?>> routes =
+                new RouteTable<>("grpc", Set.of(Audience.ANYONE, Audience.TOKEN_HOLDERS, Audience.V3_USERS));
         for (Services.Offer<?, ?> offer : services.offers()) {
             Route route =
                     new Route(POST, "/" + offer.method().name(), offer.audience(), Body.flat(limits.messageBytes()));
-            methods.add(route, definition(offer));
+            ServerMethodDefinition<?, ?> definition = definition(offer);
+            routes.add(route, definition);
+            methods.put(offer.method().name(), definition);
         }
     }
 
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {
-        var known = methods.find(POST, "/" + name, name);
-        return known == null ? unknown(name) : known.target();
+        var known = methods.get(name);
+        return known == null ? unknown(name) : known;
     }
 
     boolean isUnary(String path) {
-        var known = methods.find(POST, path, path);
-        return known != null && known.target().getMethodDescriptor().getType() == MethodType.UNARY;
+        var known = path.isEmpty() ? null : methods.get(path.substring(1));
+        return known != null && known.getMethodDescriptor().getType() == MethodType.UNARY;
     }
 
     /// Delays the end of a stream, because etcd's client reopens it within milliseconds.
@@ -143,9 +150,12 @@ final class Calls extends HandlerRegistry {
     private <Q, A> ServerCallHandler<Q, A> handler(boolean stream, Opening<Q, A> opening) {
         return (call, headers) -> {
             GrpcConnection connection = connection(call);
-            Function<String, @Nullable String> header =
-                    name -> headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
-            GrpcCaller caller = new GrpcCaller(connection, header);
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            GrpcCaller caller = new GrpcCaller(
+                    connection,
+                    name -> headers.get(headerKeys.computeIfAbsent(name, Calls::headerKey)),
+                    new Allowance(limits.responseBytes(), limits.largeResponseBytes()),
+                    ended);
             String method = call.getMethodDescriptor().getFullMethodName();
             return switch (entrance.enter(caller, method, stream)) {
                 case Entrance.Entry.Rejected rejected -> {
@@ -159,11 +169,16 @@ final class Calls extends HandlerRegistry {
                             outcome -> {
                                 connection.callEnds();
                                 admitted.end().accept(outcome);
+                                ended.complete(null);
                             },
                             opening.open(counted, caller));
                 }
             };
         };
+    }
+
+    private static Metadata.Key<String> headerKey(String name) {
+        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
     }
 
     private static void reject(ServerCall<?, ?> call, boolean stream, Entrance.Entry.Rejected rejected) {

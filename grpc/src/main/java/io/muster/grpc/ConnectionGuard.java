@@ -1,5 +1,6 @@
 package io.muster.grpc;
 
+import io.muster.admission.Allowance;
 import io.muster.admission.ProgressCheck;
 import io.muster.admission.ProgressCheck.Awaiting;
 import io.muster.admission.ProgressCheck.Sample;

@@ -22,6 +22,7 @@ final class FrameScanner {
     private long scanned;
     private long completed;
     private long boundary;
+    private long longest;
 
     private FrameScanner(int prefixBytes, ToLongFunction<ByteBuffer> length, Predicate<ByteBuffer> isContinued) {
         this.prefix = ByteBuffer.allocate(prefixBytes);
@@ -53,6 +54,7 @@ final class FrameScanner {
                 remaining -= step;
             } else if (!prefix.put(bytes.getByte(at)).hasRemaining()) {
                 remaining = length.applyAsLong(prefix);
+                longest = Math.max(longest, remaining);
                 continued = isContinued.test(prefix);
                 prefix.clear();
             }
@@ -78,6 +80,11 @@ final class FrameScanner {
     /// The offset at which the last complete frame ends.
     long boundary() {
         return boundary;
+    }
+
+    /// The greatest length that a frame has declared.
+    long longest() {
+        return longest;
     }
 
     boolean isWithinFrame() {

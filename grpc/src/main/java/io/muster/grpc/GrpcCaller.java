@@ -1,5 +1,7 @@
 package io.muster.grpc;
 
+import io.muster.admission.Allowance;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.eclipse.jetty.io.Connection;
 import org.jspecify.annotations.Nullable;
@@ -8,4 +10,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param connection the connection of the call, which others may share
 /// @param header reads a header of the call by its name in lower case; null when there is none
-public record GrpcCaller(Connection connection, Function<String, @Nullable String> header) {}
+/// @param responseMemory holds the call's responses until they are sent; a handler may fill it while it builds one
+/// @param ended completes when an admitted call is over: sent, cancelled, disconnected or past its deadline
+public record GrpcCaller(
+        Connection connection,
+        Function<String, @Nullable String> header,
+        Allowance responseMemory,
+        CompletionStage<Void> ended) {}

@@ -17,11 +17,13 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     // Jetty has read this much of HTTP/2's preface as the head of a request.
     private static final byte[] READ_AS_HEAD = "PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
+    private final boolean strict;
     private final Acceptor acceptor;
     private final Address address = new Address(this);
     private final AtomicInteger calls = new AtomicInteger();
     private byte[] first = READ_AS_HEAD;
     private volatile @Nullable EndPointChannel channel;
+    private volatile boolean goingAway;
 
     /// Whoever passes connections to the server.
     interface Acceptor {
@@ -51,8 +53,9 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
         }
     }
 
-    GrpcConnection(EndPoint endPoint, Executor executor, Acceptor acceptor) {
+    GrpcConnection(EndPoint endPoint, Executor executor, boolean strict, Acceptor acceptor) {
         super(endPoint, executor);
+        this.strict = strict;
         this.acceptor = acceptor;
     }
 
@@ -83,7 +86,15 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
     /// Who waits for events may be silent for as long as it takes.
     @Override
     public boolean onIdleExpired(TimeoutException timeout) {
-        return calls.get() == 0;
+        if (calls.get() > 0) {
+            return false;
+        }
+        if (strict || channel == null || goingAway) {
+            return true;
+        }
+        // Without GOAWAY, a client could not tell whether a write that it has just sent was executed.
+        shutDown();
+        return false;
     }
 
     /// Jetty calls this for connections that await input by its own callback, which this one does not.
@@ -124,6 +135,7 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
 
     /// Sends GOAWAY, and closes the connection when its calls have ended.
     void shutDown() {
+        goingAway = true;
         EndPointChannel open = channel;
         if (open != null) {
             var _ = open.close();

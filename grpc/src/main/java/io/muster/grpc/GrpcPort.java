@@ -4,6 +4,7 @@ import io.muster.admission.Budget;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.EndPoint;
@@ -32,6 +33,7 @@ public final class GrpcPort implements AutoCloseable {
     /// @param callBytes the budget for the fixed cost of open calls
     /// @param bodyBytes the budget for requests, from their first byte until they are served
     /// @param responseBytes the budget for responses, until the socket has accepted them
+    /// @param largeResponseBytes the same for calls beyond [io.muster.admission.Allowance#LARGE_BYTES]
     /// @param timeout how long a client may take to complete a frame or a message, or read nothing
     /// @param onTimeout counts a client that took longer
     public record Limits(
@@ -41,8 +43,10 @@ public final class GrpcPort implements AutoCloseable {
             Budget callBytes,
             Budget bodyBytes,
             Budget responseBytes,
+            Budget largeResponseBytes,
             Duration timeout,
-            Runnable onTimeout) {}
+            Runnable onTimeout,
+            ClientPolicy policy) {}
 
     /// @param services called when the server starts
     /// @param entrance what every call passes first
@@ -54,19 +58,28 @@ public final class GrpcPort implements AutoCloseable {
 
     /// The connection for a client that has sent the first line of HTTP/2's preface.
     public AbstractConnection connect(EndPoint endPoint, Executor executor) {
-        return new GrpcConnection(endPoint, executor, this::accept);
+        return new GrpcConnection(endPoint, executor, limits.policy().strict(), this::accept);
+    }
+
+    /// Sends GOAWAY and takes no more connections. Open calls continue.
+    public void drain() {
+        stop(GrpcServer::drain);
     }
 
     /// Ends all calls. Their connections are closed by whoever accepted them.
     @Override
     public void close() {
+        stop(GrpcServer::stop);
+    }
+
+    private void stop(Consumer<GrpcServer> how) {
         CompletableFuture<GrpcServer> last;
         synchronized (this) {
             closed = true;
             last = running;
         }
         if (last != null) {
-            last.thenAccept(GrpcServer::stop).exceptionally(_ -> null).join();
+            last.thenAccept(how).exceptionally(_ -> null).join();
         }
     }
 

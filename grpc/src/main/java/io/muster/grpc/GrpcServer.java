@@ -16,11 +16,10 @@ import java.util.logging.Logger;
 ///
 /// @param door where it gets its connections
 record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
-    // Clients of etcd ping every 2 seconds, also when they have nothing to ask.
-    private static final int PING_SECONDS_MIN = 1;
     private static final int RESETS_MAX = 200;
     private static final int RESETS_SECONDS = 10;
-    private static final int WINDOW_BYTES = 64 << 10;
+    private static final int STRICT_WINDOW_BYTES = 64 << 10;
+    private static final int WINDOW_BYTES = 1 << 20;
 
     /// Starts a server, which takes a moment.
     static GrpcServer start(Services services, GrpcPort.Limits limits, Entrance entrance) {
@@ -33,24 +32,29 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
                 Runtime.getRuntime().availableProcessors(),
                 new DefaultThreadFactory("grpc", true),
                 LocalIoHandler.newFactory());
-        Server server = NettyServerBuilder.forAddress(HandOver.ADDRESS)
+        ClientPolicy policy = limits.policy();
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(HandOver.ADDRESS)
                 .channelFactory(() -> door)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
                 .directExecutor()
                 .fallbackHandlerRegistry(calls)
-                .permitKeepAliveTime(PING_SECONDS_MIN, TimeUnit.SECONDS)
+                .permitKeepAliveTime(policy.minPingInterval().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(true)
-                // Jetty and TCP notice who is gone; each timer here would take memory.
                 .keepAliveTime(Long.MAX_VALUE, TimeUnit.SECONDS)
-                .maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS)
                 .maxConcurrentCallsPerConnection(limits.calls())
                 .maxInboundMetadataSize(limits.headerBytes())
                 .maxInboundMessageSize(limits.messageBytes())
-                .flowControlWindow(WINDOW_BYTES)
-                .build();
+                .flowControlWindow(policy.strict() ? STRICT_WINDOW_BYTES : WINDOW_BYTES);
+        if (policy.strict()) {
+            builder.maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS);
+        }
+        if (policy.pingInterval().isPositive() && policy.pingTimeout().isPositive()) {
+            builder.keepAliveTime(policy.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
+                    .keepAliveTimeout(policy.pingTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        }
         try {
-            return new GrpcServer(server.start(), loops, door);
+            return new GrpcServer(builder.build().start(), loops, door);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -61,6 +65,10 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
     /// @param first what the client has sent already
     void accept(GrpcConnection connection, byte[] first) {
         door.accept(connection, first);
+    }
+
+    void drain() {
+        server.shutdown();
     }
 
     void stop() {

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.muster.admission.Allowance;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -28,7 +29,7 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
         this.caller = caller;
         this.server = server;
         this.input = new Allowance(limits.bodyBytes());
-        this.output = new Allowance(limits.responseBytes());
+        this.output = caller.responseMemory();
         // the question, and the news that there is no second one
         call.request(2);
     }
@@ -87,7 +88,7 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
         }
         switch (reply) {
             case GrpcReply.Answer<A> answer
-            when output.grow(answer.message().getSerializedSize()) -> {
+            when output.cover(answer.message().getSerializedSize()) -> {
                 call.sendHeaders(new Metadata());
                 call.sendMessage(answer.message());
                 call.close(Status.OK, new Metadata());

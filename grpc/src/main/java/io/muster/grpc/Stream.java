@@ -1,6 +1,7 @@
 package io.muster.grpc;
 
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /// One call in which both sides send messages as they like.
 ///
@@ -9,8 +10,11 @@ public interface Stream<Q> {
     /// Takes a message. It must not block. The next one comes when the stage is complete.
     CompletionStage<Void> take(Q message);
 
+    /// The client sends no more messages, but may still read. Called after the last stage of [#take] is complete.
+    default void halfClosed() {}
+
     /// Hears that the call is over, whoever ended it. Called once.
-    void close();
+    default void close() {}
 
     /// The way back to the client. May be used from any thread.
     ///
@@ -18,6 +22,17 @@ public interface Stream<Q> {
     interface Answers<A> {
         /// Sends a message. A client that hardly reads loses its call.
         void send(A message);
+
+        /// Whether the call is open and the client has taken nearly all messages.
+        boolean isReady();
+
+        /// Sets the task that runs whenever [#isReady] has become true again. It must not block.
+        void onReady(Runnable task);
+
+        /// Ends the call after the unsent messages.
+        ///
+        /// @param refusal null for success
+        void finish(@Nullable Refusal refusal);
 
         /// Drops unsent messages, and ends the call with UNAVAILABLE after a pause. etcd's client then resumes its
         /// watches; after any other end, etcd's discovery starts a new watch at once.

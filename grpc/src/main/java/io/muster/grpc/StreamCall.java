@@ -3,10 +3,15 @@ package io.muster.grpc;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.muster.admission.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 
 /// A call with a stream both ways.
 ///
@@ -14,8 +19,10 @@ import java.util.function.BiFunction;
 /// the response budget until then.
 final class StreamCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Optional<Q>>
         implements Stream.Answers<A> {
-    // What may wait for a client that does not read, in addition to the batch that is being sent.
+    // What may wait for a client of a strict port, in addition to the batch that is being sent.
     private static final long WAITING_BYTES_MAX = 1 << 20;
+
+    private static final long READY_BYTES = 64 << 10;
 
     // The objects around a queued message.
     private static final int OVERHEAD_BYTES = 384;
@@ -24,11 +31,16 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private final GrpcPort.Limits limits;
     private final Allowance output;
     private final Stream<Q> stream;
+    private volatile @Nullable Runnable whenReady;
+
+    // For the connection's thread.
+    private CompletionStage<?> taken = CompletableFuture.completedFuture(null);
 
     // Guarded by this.
     private List<A> waiting = new ArrayList<>();
     private long waitingBytes;
     private long batchBytes;
+    private boolean congested;
     private boolean begun;
     private boolean ended;
 
@@ -39,7 +51,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
         this.call = call;
         this.limits = limits;
-        this.output = new Allowance(limits.responseBytes());
+        this.output = caller.responseMemory();
         call.setOnReadyThreshold(1);
         this.stream = server.apply(this, caller);
         call.request(1);
@@ -57,7 +69,9 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             abort(input.refusal());
             return;
         }
-        var _ = stream.take(message).whenComplete((_, fault) -> {
+        CompletionStage<Void> stage = stream.take(message);
+        taken = stage;
+        var _ = stage.whenComplete((_, fault) -> {
             input.close();
             if (fault == null) {
                 call.request(1);
@@ -67,25 +81,30 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         });
     }
 
+    // gRPC reports this as soon as it has delivered the last message.
     @Override
-    public synchronized void onReady() {
-        if (!call.isReady()) {
-            return;
+    public void onHalfClose() {
+        var _ = taken.thenRun(() -> {
+            if (!hasEnded()) {
+                stream.halfClosed();
+            }
+        });
+    }
+
+    @Override
+    public void onReady() {
+        synchronized (this) {
+            sendIfDrained();
+            if (!congested || !isReady()) {
+                return;
+            }
+            congested = false;
         }
-        output.shrink(batchBytes);
-        batchBytes = 0;
-        if (waiting.isEmpty()) {
-            return;
+        // Not under the lock, because the task's owner calls send under a lock of its own.
+        Runnable task = whenReady;
+        if (task != null) {
+            task.run();
         }
-        List<A> batch = waiting;
-        waiting = new ArrayList<>();
-        batchBytes = waitingBytes + (long) OVERHEAD_BYTES * batch.size();
-        waitingBytes = 0;
-        if (!begun) {
-            begun = true;
-            call.sendHeaders(new Metadata());
-        }
-        batch.forEach(call::sendMessage);
     }
 
     @Override
@@ -103,20 +122,76 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         if (ended) {
             return;
         }
-        if (waitingBytes > WAITING_BYTES_MAX) {
+        if (limits.policy().strict() && waitingBytes > WAITING_BYTES_MAX) {
             abort("more than " + WAITING_BYTES_MAX + " bytes wait for this client; read what arrives, and call again");
         } else if (!output.grow((long) message.getSerializedSize() + OVERHEAD_BYTES)) {
             abort(output.refusal());
         } else {
             waiting.add(message);
             waitingBytes += message.getSerializedSize();
-            onReady();
+            congested |= !isReady();
+            sendIfDrained();
+        }
+    }
+
+    @Override
+    public synchronized boolean isReady() {
+        return !ended && batchBytes + waitingMemory() < READY_BYTES;
+    }
+
+    @Override
+    public void onReady(Runnable task) {
+        whenReady = task;
+    }
+
+    @Override
+    public synchronized void finish(@Nullable Refusal refusal) {
+        if (ended) {
+            return;
+        }
+        ended = true;
+        sendWaiting();
+        if (refusal == null) {
+            call.close(Status.OK, new Metadata());
+        } else {
+            Calls.refuse(call, refusal);
         }
     }
 
     @Override
     public void abort(String reason) {
         refuse(new Refusal(Code.UNAVAILABLE, reason));
+    }
+
+    private synchronized void sendIfDrained() {
+        if (call.isReady()) {
+            output.shrink(batchBytes);
+            batchBytes = 0;
+            sendWaiting();
+        }
+    }
+
+    private synchronized void sendWaiting() {
+        if (waiting.isEmpty()) {
+            return;
+        }
+        List<A> batch = waiting;
+        batchBytes += waitingMemory();
+        waiting = new ArrayList<>();
+        waitingBytes = 0;
+        if (!begun) {
+            begun = true;
+            call.sendHeaders(new Metadata());
+        }
+        batch.forEach(call::sendMessage);
+    }
+
+    private synchronized long waitingMemory() {
+        return waitingBytes + (long) OVERHEAD_BYTES * waiting.size();
+    }
+
+    private synchronized boolean hasEnded() {
+        return ended;
     }
 
     private synchronized void refuse(Refusal refusal) {
@@ -128,7 +203,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
 
     private synchronized void dropWaiting() {
         ended = true;
-        output.shrink(waitingBytes + (long) OVERHEAD_BYTES * waiting.size());
+        output.shrink(waitingMemory());
         waiting = List.of();
         waitingBytes = 0;
     }

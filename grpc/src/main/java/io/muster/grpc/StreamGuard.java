@@ -1,8 +1,11 @@
 package io.muster.grpc;
 
+import io.muster.admission.Allowance;
+import io.muster.admission.Budget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
@@ -20,6 +23,9 @@ import java.util.function.Predicate;
 final class StreamGuard extends Http2FrameListenerDecorator {
     // The objects of Netty and gRPC, and the free bytes for input and output.
     private static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
+
+    // The part of the budget for calls that only unary ones may take.
+    private static final int UNARY_SHARE = 16;
 
     // Time for a client to close its side of a call that the server has ended.
     private static final int LINGER_SECONDS = 1;
@@ -65,17 +71,15 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             boolean last)
             throws Http2Exception {
         if (!streams.containsKey(id)) {
-            if (!limits.callBytes().enter(CALL_BYTES)) {
-                throw refused(id);
+            boolean unary = isUnary.test(String.valueOf(headers.path()));
+            if (!enter(unary)) {
+                throw overBudget(id, unary, limits.callBytes());
             }
             StreamUsage usage = new StreamUsage(
-                    http2.connection(),
-                    http2.connection().stream(id),
-                    isUnary.test(String.valueOf(headers.path())),
-                    new Allowance(limits.bodyBytes()));
+                    http2.connection(), http2.connection().stream(id), unary, new Allowance(limits.bodyBytes()));
             streams.put(id, usage);
             if (!usage.admit(headers)) {
-                throw refused(id);
+                throw overBudget(id, unary, limits.bodyBytes());
             }
         }
         super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
@@ -85,8 +89,14 @@ final class StreamGuard extends Http2FrameListenerDecorator {
     public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean last)
             throws Http2Exception {
         StreamUsage usage = streams.get(id);
-        if (usage == null || !usage.admit(data)) {
-            throw refused(id);
+        if (usage == null) {
+            throw Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "the call was rejected");
+        }
+        if (!usage.admit(data)) {
+            throw overBudget(id, usage.isUnary(), limits.bodyBytes());
+        }
+        if (usage.longestMessage() > limits.messageBytes()) {
+            throw rejected(id, Refusal.tooLarge(usage.longestMessage(), limits.messageBytes()));
         }
         // A slice of one byte would keep the whole read buffer in memory.
         ByteBuf copy = Unpooled.copiedBuffer(data);
@@ -95,7 +105,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         } finally {
             copy.release();
             if (streams.containsKey(id)) {
-                usage.releaseReadFrames();
+                usage.releaseReadFrames(last);
             }
         }
     }
@@ -115,17 +125,44 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             if (!streams.containsKey(id)) {
                 return;
             }
-            usage.releaseReadFrames();
-            if (usage.isTooSlow(limits.timeout())) {
+            usage.releaseReadFrames(false);
+            if (usage.isTooSlow(limits)) {
                 limits.onTimeout().run();
-                http2.onError(context, false, Http2Exception.streamError(id, Http2Error.CANCEL, "client timeout"));
+                // etcd's clients resume a watch after INTERNAL_ERROR, but not after CANCEL.
+                Http2Error error =
+                        limits.policy().strict() || usage.isUnary() ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR;
+                http2.onError(context, false, Http2Exception.streamError(id, error, "client timeout"));
             }
         });
     }
 
-    // Clients report it as UNAVAILABLE, and retry after a pause.
-    private static Http2Exception refused(int id) {
-        return Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "memory budget exhausted");
+    // Streams may stay for ever, so they must leave room for short calls.
+    private boolean enter(boolean unary) {
+        Budget budget = limits.callBytes();
+        return budget.enter(CALL_BYTES, unary || limits.policy().strict() ? 0 : budget.most() / UNARY_SHARE);
+    }
+
+    private Http2Exception overBudget(int id, boolean unary, Budget budget) {
+        if (limits.policy().strict()) {
+            // Clients report it as UNAVAILABLE, and retry after a pause.
+            return Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "memory budget exhausted");
+        }
+        // etcd's clients resume a watch only after UNAVAILABLE.
+        return rejected(id, new Refusal(unary ? Code.RESOURCE_EXHAUSTED : Code.UNAVAILABLE, budget.refusal()));
+    }
+
+    /// Sends the status of a call. The exception makes gRPC end the call and reset its stream.
+    private Http2Exception rejected(int id, Refusal refusal) {
+        Http2Stream stream = http2.connection().stream(id);
+        if (stream != null && stream.state().localSideOpen()) {
+            Http2Headers trailers = new DefaultHttp2Headers();
+            if (!stream.isHeadersSent()) {
+                trailers.status("200").add("content-type", "application/grpc");
+            }
+            trailers.addInt("grpc-status", refusal.code().number()).add("grpc-message", refusal.text());
+            var _ = http2.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
+        }
+        return Http2Exception.streamError(id, Http2Error.INTERNAL_ERROR, "the call was rejected");
     }
 
     private final class Endings extends Http2ConnectionAdapter {

@@ -1,5 +1,7 @@
 package io.muster.grpc;
 
+import io.muster.admission.Allowance;
+import io.muster.admission.Budget;
 import io.muster.admission.ProgressCheck;
 import io.muster.admission.ProgressCheck.Awaiting;
 import io.muster.admission.ProgressCheck.Sample;
@@ -8,7 +10,6 @@ import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Queue;
@@ -68,8 +69,17 @@ final class StreamUsage implements AutoCloseable {
         return true;
     }
 
-    void releaseReadFrames() {
-        if (unary) {
+    boolean isUnary() {
+        return unary;
+    }
+
+    long longestMessage() {
+        return messages.longest();
+    }
+
+    /// @param last whether the client has just ended its request
+    void releaseReadFrames(boolean last) {
+        if (unary && !last) {
             return; // gRPC keeps the message until the client ends the request
         }
         long read = messages.scanned() - unreadBytes();
@@ -84,13 +94,18 @@ final class StreamUsage implements AutoCloseable {
     }
 
     /// Whether the client has neither completed its message nor read the response since the previous call.
-    boolean isTooSlow(Duration elapsed) {
+    boolean isTooSlow(GrpcPort.Limits limits) {
         Http2RemoteFlowController output = connection.remote().flowController();
         long sent = output.initialWindowSize() + granted - output.windowSize(stream);
-        Awaiting awaiting = awaitsClient() ? Awaiting.HEAD : Awaiting.NOTHING;
+        Awaiting awaiting = awaitsClient(limits.policy().strict()) ? Awaiting.HEAD : Awaiting.NOTHING;
+        // A client that takes its events slowly opens the window only now and then.
+        boolean mustRead = unary
+                || limits.policy().strict()
+                || isHalfFull(limits.responseBytes())
+                || isHalfFull(limits.largeResponseBytes());
+        boolean writing = mustRead && output.hasFlowControlled(stream);
         return progress.isTooSlow(
-                new Sample(awaiting, messages.completed(), messages.scanned(), output.hasFlowControlled(stream), sent),
-                elapsed);
+                new Sample(awaiting, messages.completed(), messages.scanned(), writing, sent), limits.timeout());
     }
 
     @Override
@@ -99,11 +114,15 @@ final class StreamUsage implements AutoCloseable {
     }
 
     // While the server has not read what arrived, the client may be waiting for its window.
-    private boolean awaitsClient() {
+    private boolean awaitsClient(boolean strict) {
         boolean incomplete = stream.state().remoteSideOpen() && (unary || messages.isWithinFrame());
         // gRPC keeps a streaming call that its client has ended without a message.
-        boolean empty = messages.completed() == 0;
+        boolean empty = (strict || unary) && messages.completed() == 0;
         return (incomplete || empty) && unreadBytes() == 0;
+    }
+
+    private static boolean isHalfFull(Budget budget) {
+        return budget.used() > budget.most() / 2;
     }
 
     private int unreadBytes() {

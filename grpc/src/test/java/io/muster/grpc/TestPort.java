@@ -76,15 +76,23 @@ final class TestPort implements AutoCloseable {
 
     /// @param identity the server's certificate; null for no TLS
     TestPort(long budgetBytes, Duration timeout, TestAuthority.@Nullable Identity identity) throws Exception {
+        this(budgetBytes, timeout, identity, ClientPolicy.STRICT);
+    }
+
+    TestPort(long budgetBytes, Duration timeout, TestAuthority.@Nullable Identity identity, ClientPolicy policy)
+            throws Exception {
+        Budget responseBytes = new Budget("responses", budgetBytes);
         limits = new GrpcPort.Limits(
                 8 << 10,
                 1 << 20,
                 1000,
                 new Budget("calls", budgetBytes),
                 new Budget("bodies", budgetBytes),
-                new Budget("responses", budgetBytes),
+                responseBytes,
+                responseBytes,
                 timeout,
-                () -> {});
+                () -> {},
+                policy);
         Services services = new Services("")
                         .single(
                                 ECHO,

@@ -93,7 +93,18 @@ class ArchitectureTest {
 
     @Test
     void httpServerStaysAtTheEdges() {
-        String[] serverEdges = Stream.of("api", "console", "page", "web", "webclient", "peer", "proxy", "tls", "v04")
+        String[] serverEdges = Stream.of(
+                        "api",
+                        "console",
+                        "page",
+                        "web",
+                        "webclient",
+                        "peer",
+                        "proxy",
+                        "tls",
+                        "v04",
+                        "v3.port",
+                        "v3.gateway")
                 .map(name -> SERVER + name)
                 .toArray(String[]::new);
         DescribedPredicate<JavaClass> edges = in("discovery-server", "grpc")

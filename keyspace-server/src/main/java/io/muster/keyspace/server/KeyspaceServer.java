@@ -32,6 +32,7 @@ import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.keyspace.server.v3.V3Runtime;
+import io.muster.keyspace.server.v3.port.V3Port;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -110,6 +111,7 @@ public final class KeyspaceServer implements RunningServer {
                     member,
                     origin,
                     config.clients(),
+                    new V3Port.Source(config.v3(), v3::dispatcher),
                     OffsetClock.ofProcess(),
                     meters);
         } catch (RuntimeException e) {

@@ -61,6 +61,7 @@ public final class ProxyServer implements RunningServer {
                 tls.toClientPorts(),
                 config.proxy(),
                 config.clients(),
+                config.v3().servesGateway(),
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());

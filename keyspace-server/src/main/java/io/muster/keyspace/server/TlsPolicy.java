@@ -40,6 +40,7 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
                 case V0_4 -> new TlsPolicy(config, 4, "--compat is 0.4");
                 case V2_3 -> new TlsPolicy(config, 203, "--compat is 2.3");
                 case V3_4 -> new TlsPolicy(config, 304, "--compat is 3.4");
+                case V3_5 -> new TlsPolicy(config, 305, "--compat is 3.5");
             };
         }
         // Without files the version is irrelevant, and finding it may read etcd's whole log.

@@ -5,6 +5,7 @@ import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.ClientConnector;
 import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Gatekeeper;
+import java.util.EnumSet;
 import java.util.Set;
 
 /// Delays the identification of callers while a new member receives the state. Until then it has no users, so it
@@ -12,7 +13,9 @@ import java.util.Set;
 record CatchUpGate(MemberView member, Authenticator authenticator, KeysHandler keys) implements Gatekeeper {
     @Override
     public Set<Audience> audiences() {
-        return authenticator.audiences();
+        Set<Audience> audiences = EnumSet.copyOf(authenticator.audiences());
+        audiences.add(Audience.V3_USERS);
+        return audiences;
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.keyspace.server.console.Console;
 import io.muster.keyspace.server.console.ConsoleRoutes;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.v3.gateway.GatewayRoutes;
+import io.muster.keyspace.server.v3.port.V3Port;
 import io.muster.keyspace.server.web.Cors;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The client port of a member: all its HTTP APIs, on any number of addresses.
+/// The client port of a member: all its APIs, on any number of addresses.
 public final class ClientApi implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClientApi.class);
 
@@ -37,6 +39,7 @@ public final class ClientApi implements AutoCloseable {
     private final ProbesApi probes;
     private final MonitoringApi monitoring;
     private final ClientSettings settings;
+    private final V3Port v3;
     private final Javalin javalin;
     private @Nullable Console console;
 
@@ -45,6 +48,7 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             String origin,
             ClientSettings settings,
+            V3Port.Source v3,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
@@ -61,6 +65,7 @@ public final class ClientApi implements AutoCloseable {
         this.probes = new ProbesApi(quorum);
         this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
+        this.v3 = new V3Port(v3, usage, meters);
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
 
@@ -74,9 +79,10 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             String origin,
             ClientSettings settings,
+            V3Port.Source v3,
             InstantSource clock,
             PrometheusMeterRegistry meters) {
-        return start(sockets, member, origin, settings, clock, meters, Passwords.COST);
+        return start(sockets, member, origin, settings, v3, clock, meters, Passwords.COST);
     }
 
     /// @param passwordCost the bcrypt cost, which tests lower
@@ -85,10 +91,11 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             String origin,
             ClientSettings settings,
+            V3Port.Source v3,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
-        ClientApi api = new ClientApi(sockets, member, origin, settings, clock, meters, passwordCost);
+        ClientApi api = new ClientApi(sockets, member, origin, settings, v3, clock, meters, passwordCost);
         api.javalin.start();
         api.lookAtLeader();
         return api;
@@ -102,6 +109,7 @@ public final class ClientApi implements AutoCloseable {
                 console.close();
             }
         }
+        v3.close();
         javalin.stop();
         keys.close();
         passwords.close();
@@ -123,7 +131,7 @@ public final class ClientApi implements AutoCloseable {
         HttpServerSetup.apply(config);
         Routes routes = new Routes("client", new CatchUpGate(member, authenticator, keys));
         config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(routes, usage, settings)));
-        HttpServerSetup.listen(config, sockets, usage);
+        HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
         new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
         if (settings.pages()) {
@@ -146,6 +154,9 @@ public final class ClientApi implements AutoCloseable {
             new FleetLockApi(member, authenticator).addTo(routes);
         }
         new StatsApi(member, leadership, clock).addTo(routes);
+        if (v3.settings().servesGateway()) {
+            new GatewayRoutes(v3).addTo(routes);
+        }
         config.routes.exception(
                 HttpResponseException.class,
                 (e, context) -> Routes.message(context, e.getStatus(), String.valueOf(e.getMessage())));

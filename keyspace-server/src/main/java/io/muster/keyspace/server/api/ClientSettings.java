@@ -13,7 +13,7 @@ import java.util.List;
 /// @param profiles whether to serve profiles of the process
 /// @param fleetLock whether to serve the reboot lock to FleetLock's clients
 /// @param pages whether to serve pages to browsers
-/// @param v2 whether to serve anything but monitoring
+/// @param v2 whether to serve anything but monitoring and v3
 public record ClientSettings(
         Dialect dialect,
         int maxRequestBytes,
@@ -29,8 +29,8 @@ public record ClientSettings(
             Dialect.V2_3, 16 << 20, List.of(), AllowedHosts.ANY, ClientLimits.DEFAULT, false, false, true, true);
 
     // Listing what stays open keeps every new route closed.
-    private static final List<String> MONITORING =
-            List.of("/health", "/version", "/metrics", "/livez", "/readyz", "/debug");
+    private static final List<String> NOT_V2 =
+            List.of("/health", "/version", "/metrics", "/livez", "/readyz", "/debug", "/v3", "/v3beta");
 
     public ClientSettings {
         corsOrigins = List.copyOf(corsOrigins);
@@ -38,6 +38,6 @@ public record ClientSettings(
 
     /// Whether `--enable-v2=false` closes this clean, decoded path.
     public boolean closes(String path) {
-        return !v2 && MONITORING.stream().noneMatch(open -> path.equals(open) || path.startsWith(open + "/"));
+        return !v2 && NOT_V2.stream().noneMatch(open -> path.equals(open) || path.startsWith(open + "/"));
     }
 }

@@ -19,7 +19,8 @@ import java.util.Optional;
 public enum Dialect {
     V0_4("0.4", "0.4.6", "0.4.6"),
     V2_3("2.3", ProductVersion.ETCD_SERVER, ProductVersion.ETCD_CLUSTER),
-    V3_4("3.4", "3.4.23", "3.4.0");
+    V3_4("3.4", "3.4.23", "3.4.0"),
+    V3_5("3.5", "3.5.30", "3.5.0");
 
     private final String word;
     private final String serverVersion;
@@ -71,13 +72,13 @@ public enum Dialect {
 
     /// Whether a write may ask for a response without nodes.
     public boolean knowsNoValueOnSuccess() {
-        return this == V3_4;
+        return isEtcd3();
     }
 
     /// Whether a semicolon separates fields like an ampersand; otherwise it is rejected. This depends on the
     /// Go version that each etcd was built with.
     public boolean semicolonsSeparate() {
-        return this != V3_4;
+        return !isEtcd3();
     }
 
     /// Whether responses contain the cluster's id.
@@ -124,41 +125,49 @@ public enum Dialect {
 
     /// The response of `/health` when all is well.
     public String healthy() {
-        return this == V3_4 ? "{\"health\":\"true\"}" : "{\"health\": \"true\"}";
+        return switch (this) {
+            case V0_4, V2_3 -> "{\"health\": \"true\"}";
+            case V3_4 -> "{\"health\":\"true\"}";
+            case V3_5 -> "{\"health\":\"true\",\"reason\":\"\"}";
+        };
     }
 
-    /// The part of a `Content-Type` that matters where JSON is required. All generations but the last accept
+    /// The part of a `Content-Type` that matters where JSON is required. Generations before etcd 3 accept
     /// no parameters.
     public String contentType(String header) {
         int end = header.indexOf(';');
-        return this == V3_4 && end >= 0 ? header.substring(0, end).strip() : header;
+        return isEtcd3() && end >= 0 ? header.substring(0, end).strip() : header;
     }
 
     /// The permitted schemes of a member's address, as error messages list them.
     public String urlSchemes() {
-        return this == V3_4 ? "http, https, unix, or unixs" : "http or https";
+        return isEtcd3() ? "http, https, unix, or unixs" : "http or https";
     }
 
     /// Whether a member's address may have this scheme.
     public boolean takesUrlScheme(String scheme) {
         boolean socket = scheme.equals("unix") || scheme.equals("unixs");
-        return scheme.equals("http") || scheme.equals("https") || (this == V3_4 && socket);
+        return scheme.equals("http") || scheme.equals("https") || (isEtcd3() && socket);
     }
 
     /// The error message when another member has the address.
     public String peerUrlTaken() {
-        return (this == V3_4 ? "membership" : "etcdserver") + ": peerURL exists";
+        return (isEtcd3() ? "membership" : "etcdserver") + ": peerURL exists";
     }
 
     /// The error message when another member has the id.
     public String memberIdTaken() {
-        return (this == V3_4 ? "membership" : "etcdserver") + ": ID exists";
+        return (isEtcd3() ? "membership" : "etcdserver") + ": ID exists";
+    }
+
+    private boolean isEtcd3() {
+        return this == V3_4 || this == V3_5;
     }
 
     private Event shown(Event event) {
         Node before = event.prevNode();
         boolean directoryExpired = event.action() == Action.EXPIRE && before != null && before.dir();
-        if (this == V3_4 && directoryExpired) {
+        if (isEtcd3() && directoryExpired) {
             Node node = event.node();
             Node expired =
                     new Node(node.key(), null, true, null, 0, List.of(), node.modifiedIndex(), node.createdIndex());

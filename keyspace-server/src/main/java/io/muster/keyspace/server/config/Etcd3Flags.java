@@ -79,7 +79,6 @@ final class Etcd3Flags {
                 ignored("raft-read-timeout", INTERVAL, RAFT),
                 ignored("raft-write-timeout", INTERVAL, RAFT),
                 ignored("next-cluster-version-compatible", SWITCH, "prepares a downgrade of etcd"),
-                ignored("metrics", TEXT, "level of detail of etcd's gRPC metrics"),
                 ignored("enable-log-rotation", SWITCH, ROTATION),
                 ignored("log-rotation-config-json", TEXT, ROTATION),
                 ignored("test.coverprofile", TEXT, "for etcd's own tests"),

@@ -60,7 +60,7 @@ public final class EtcdFlags {
     static FlagTable of(Dialect dialect) {
         return switch (dialect) {
             case V0_4 -> V04Flags.TABLE;
-            case V2_3, V3_4 -> TABLE;
+            case V2_3, V3_4, V3_5 -> TABLE;
         };
     }
 
@@ -198,7 +198,7 @@ public final class EtcdFlags {
                         "compat",
                         new Kind.Choice(Dialect.words()),
                         "2.3",
-                        "etcd version to emulate where behavior differs: 0.4, 2.3 or 3.4"),
+                        "etcd version to emulate where behavior differs: 0.4, 2.3, 3.4 or 3.5"),
                 obeyed("config-file", TEXT, "", "YAML or JSON file that replaces etcd's flags and variables"),
                 obeyed("check-config", SWITCH, "false", "validate flags, certificates and data directory, then exit"),
                 obeyed("version", SWITCH, "false", "print the version and exit"),

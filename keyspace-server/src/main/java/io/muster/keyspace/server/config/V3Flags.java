@@ -42,6 +42,7 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                         new Kind.Matching("[0-9]*|" + Kind.Interval.FORM, "use a number, or a duration such as 30m"),
                         "",
                         "v3 history to keep: hours, a duration or revisions; 0 keeps all"),
+                obeyed("metrics", new Kind.Text(), "basic", "extensive adds histograms of the duration of v3 calls"),
                 obeyed("max-txn-ops", COUNT, "128", "maximum operations in a v3 transaction"),
                 obeyed(
                         "max-concurrent-streams",
@@ -92,7 +93,8 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                 values.text("auth-token"),
                 Duration.ofSeconds(values.countOrPreset("auth-token-ttl")),
                 bcryptCost(),
-                Math.max(1, Math.ceilDiv(election.toMillis() * 3 / 2, 1000)));
+                Math.max(1, Math.ceilDiv(election.toMillis() * 3 / 2, 1000)),
+                values.text("metrics").equals("extensive"));
     }
 
     private V3Settings.AutoCompaction autoCompaction() {

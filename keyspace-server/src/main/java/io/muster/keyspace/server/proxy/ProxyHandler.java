@@ -2,6 +2,7 @@ package io.muster.keyspace.server.proxy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.keyspace.server.api.ClientSettings;
+import io.muster.keyspace.server.v3.gateway.GatewayPaths;
 import io.muster.keyspace.server.web.EntryHandler;
 import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.PortUsage;
@@ -27,10 +28,18 @@ final class ProxyHandler extends EntryHandler {
     private final Forwarder forwarder;
     private final boolean readonly;
     private final ClientSettings clients;
+    private final boolean gateway;
 
-    ProxyHandler(Routes routes, Forwarder forwarder, boolean readonly, PortUsage usage, ClientSettings clients) {
+    ProxyHandler(
+            Routes routes,
+            Forwarder forwarder,
+            boolean readonly,
+            PortUsage usage,
+            ClientSettings clients,
+            boolean gateway) {
         super(routes, usage, clients.hosts(), clients.corsOrigins());
         this.clients = clients;
+        this.gateway = gateway;
         this.forwarder = forwarder;
         this.readonly = readonly;
     }
@@ -52,11 +61,14 @@ final class ProxyHandler extends EntryHandler {
             Redirect.toClean(path, request, response, callback);
             return null;
         }
-        if (clients.closes(path.decoded())) {
+        if (clients.closes(path.decoded()) || (!gateway && GatewayPaths.contains(path.decoded()))) {
             answer(404, "404 page not found\n", response, callback);
             return null;
         }
-        if (readonly && !request.getMethod().equals("GET") && !path.decoded().equals(METRICS)) {
+        if (readonly
+                && !request.getMethod().equals("GET")
+                && !path.decoded().equals(METRICS)
+                && !GatewayPaths.isRead(path.decoded())) {
             answer(501, "", response, callback);
             return null;
         }

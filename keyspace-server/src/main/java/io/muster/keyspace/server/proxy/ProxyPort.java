@@ -13,6 +13,7 @@ import io.muster.admission.Route;
 import io.muster.keyspace.server.api.ClientSettings;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.v3.port.GrpcRejection;
 import io.muster.keyspace.server.web.Gatekeeper;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
@@ -22,10 +23,13 @@ import java.util.List;
 /// The client port of a proxy, on any number of addresses.
 public final class ProxyPort implements AutoCloseable {
     private static final String METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+    private static final String NO_GRPC = "this server is a proxy (--proxy), which does not forward gRPC; use the"
+            + " client URLs of the members as endpoints. GET " + ProxyHandler.CONFIG + " lists them";
 
     private final ClusterEndpoints endpoints;
     private final PrometheusMeterRegistry meters;
     private final Forwarder forwarder;
+    private final GrpcRejection grpc;
     private final Javalin javalin;
 
     private ProxyPort(
@@ -34,18 +38,20 @@ public final class ProxyPort implements AutoCloseable {
             ClientTls tls,
             ProxySettings settings,
             ClientSettings clients,
+            boolean gateway,
             PrometheusMeterRegistry meters) {
         this.endpoints = endpoints;
         this.meters = meters;
         this.forwarder = new Forwarder(endpoints, settings, tls, meters);
         PortUsage usage = PortUsage.ofPort(clients.limits(), meters);
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
-        ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients);
+        ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
         routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
         routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, this::showEndpoints);
         routes.add(
                 new Route(Route.ANY_METHOD, "/*", Audience.UPSTREAM_USERS, Body.flat(clients.maxRequestBytes())),
                 handler::forward);
+        this.grpc = new GrpcRejection(NO_GRPC, usage);
         this.javalin = Javalin.create(config -> configure(config, sockets, handler, usage));
         new ProcessMeters().bindTo(meters);
     }
@@ -54,6 +60,7 @@ public final class ProxyPort implements AutoCloseable {
     ///
     /// @param sockets already bound; closed together with this port
     /// @param tls for `https` endpoints
+    /// @param gateway whether to forward the v3 JSON gateway
     /// @param meters the registry that `/metrics` shows; this port adds its own meters
     public static ProxyPort start(
             List<HttpServerSetup.Listener> sockets,
@@ -61,8 +68,9 @@ public final class ProxyPort implements AutoCloseable {
             ClientTls tls,
             ProxySettings settings,
             ClientSettings clients,
+            boolean gateway,
             PrometheusMeterRegistry meters) {
-        ProxyPort port = new ProxyPort(sockets, endpoints, tls, settings, clients, meters);
+        ProxyPort port = new ProxyPort(sockets, endpoints, tls, settings, clients, gateway, meters);
         port.forwarder.start();
         port.javalin.start();
         return port;
@@ -72,15 +80,16 @@ public final class ProxyPort implements AutoCloseable {
     @Override
     public void close() {
         javalin.stop();
+        grpc.close();
         forwarder.close();
         endpoints.close();
     }
 
-    private static void configure(
+    private void configure(
             JavalinConfig config, List<HttpServerSetup.Listener> sockets, ProxyHandler handler, PortUsage usage) {
         HttpServerSetup.apply(config);
         config.jetty.modifyServer(server -> server.setHandler(handler));
-        HttpServerSetup.listen(config, sockets, usage);
+        HttpServerSetup.listen(config, sockets, usage, grpc);
     }
 
     private void showMetrics(Context context) {

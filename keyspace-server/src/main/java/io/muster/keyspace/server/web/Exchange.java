@@ -124,7 +124,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     void begin() {
         entry = port.routes.find(this);
-        if (route().audience() == Audience.ANYONE) {
+        if (route().audience() == Audience.ANYONE || route().audience() == Audience.V3_USERS) {
             accept(null);
         } else {
             port.routes.gatekeeper.identify(this);
@@ -179,13 +179,14 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     /// The budget that this request's body counts against.
     Budget bodyBudget() {
-        boolean permitted =
-                switch (route().audience()) {
-                    case KEY_USERS, ANYONE_IDENTIFIED ->
-                        port.routes.gatekeeper.isAdmin(this) || handler().mayWrite(this);
-                    case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, ADMIN -> true;
-                };
-        return permitted ? usage().bodyBytes : usage().unauthorizedBodyBytes;
+        return switch (route().audience()) {
+            case KEY_USERS, ANYONE_IDENTIFIED ->
+                port.routes.gatekeeper.isAdmin(this) || handler().mayWrite(this)
+                        ? usage().bodyBytes
+                        : usage().unauthorizedBodyBytes;
+            case V3_USERS -> usage().v3BodyBytes;
+            case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, ADMIN -> usage().bodyBytes;
+        };
     }
 
     /// Takes from a budget until the response has been sent; false if there is no room.

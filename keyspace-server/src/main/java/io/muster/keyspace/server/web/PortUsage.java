@@ -51,6 +51,9 @@ public final class PortUsage {
     /// The bodies of callers that may not write. They have their own budget, so they cannot displace permitted writes.
     final Limit unauthorizedBodyBytes;
 
+    /// The requests of the v3 API, whose callers are not known yet. They cannot displace v2's permitted writes either.
+    public final Limit v3BodyBytes;
+
     public final Limit watches;
     public final Limit pendingWrites;
     public final Limit bodyBytes;
@@ -80,6 +83,8 @@ public final class PortUsage {
         this.bodyBytes = new Limit("body-bytes", limits.bodyBytes(), meters);
         this.unauthorizedBodyBytes = new Limit(
                 "unauthorized-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
+        this.v3BodyBytes =
+                new Limit("v3-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
         long forResponses = Runtime.getRuntime().maxMemory() / RESPONSE_SHARE;
         this.responseBytes = new Limit(
                 "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);

@@ -25,6 +25,8 @@ import io.muster.keyspace.server.raft.engine.AppendStats;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.RaftProgress;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
+import io.muster.keyspace.server.v3.call.V3Settings;
+import io.muster.keyspace.server.v3.port.V3Port;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.LocalKeyspace;
@@ -72,6 +74,9 @@ public final class LocalServer implements AutoCloseable, MemberView {
                 this,
                 "",
                 settings,
+                new V3Port.Source(V3Settings.DEFAULT, () -> {
+                    throw new AssertionError("a v2 test has started the v3 API");
+                }),
                 clock,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 BCrypt.MIN_COST);

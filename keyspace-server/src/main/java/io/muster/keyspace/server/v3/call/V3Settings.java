@@ -9,6 +9,7 @@ import java.time.Duration;
 /// @param quotaBytes 0 for none
 /// @param authToken the value of `--auth-token`
 /// @param minLeaseTtl in seconds
+/// @param extensiveMetrics whether to record the duration of calls
 public record V3Settings(
         boolean enabled,
         boolean gateway,
@@ -24,7 +25,8 @@ public record V3Settings(
         String authToken,
         Duration authTokenTtl,
         int bcryptCost,
-        long minLeaseTtl) {
+        long minLeaseTtl,
+        boolean extensiveMetrics) {
     /// The settings of a server without flags.
     public static final V3Settings DEFAULT = new V3Settings(
             true,
@@ -41,7 +43,12 @@ public record V3Settings(
             "simple",
             Duration.ofMinutes(5),
             10,
-            2);
+            2,
+            false);
+
+    public boolean servesGateway() {
+        return enabled && gateway;
+    }
 
     /// HTTP/2 pings. Zero turns a setting off.
     ///
