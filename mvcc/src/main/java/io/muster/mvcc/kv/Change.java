@@ -50,9 +50,9 @@ record Change(
         return (after == null ? 0 : 1) - (before == null ? 0 : 1);
     }
 
-    /// The most heap that its event takes.
-    long eventBytes(boolean prevKv) {
+    /// About the heap that its event takes, with `prev_kv`.
+    long eventBytes() {
         return (after == null ? Version.heapBytes(key) : after.heapBytes(true))
-                + (prevKv && before != null ? before.heapBytes(true) : 0);
+                + (before != null ? before.heapBytes(true) : 0);
     }
 }

@@ -23,6 +23,7 @@ public final class History {
     /// A page ends at the next revision after this much work, which is about 4,000 rows.
     private static final int PAGE_WORK = 1 << 20;
 
+    private static final int EVENT_OVERHEAD = 160;
     private static final int MAX_REVISION_WORK = 32 << 20;
     private static final int MAX_REVISION_BYTES = 8 << 20;
 
@@ -60,10 +61,11 @@ public final class History {
                 work += ROW_WORK + change.key().size();
                 if (range.contains(change.key())) {
                     if (revisions.isEmpty() || revisions.getLast().number() != current) {
-                        revisions.add(new Revision(current, new ArrayList<Event>()));
+                        revisions.add(new Revision(current, new ArrayList<>()));
                     }
-                    revisions.getLast().events().add(keys.event(change, prevKv));
-                    bytes += change.eventBytes(prevKv);
+                    Event event = keys.event(change, prevKv);
+                    revisions.getLast().events().add(event);
+                    bytes += EVENT_OVERHEAD + event.getSerializedSize();
                 }
             }
         }

@@ -173,7 +173,7 @@ public final class KeyWriter {
         checksum.update(row);
         checksum.update(value);
         keys = new Keys(tables, keys.totals().after(change, checksum.getValue()));
-        eventBytes += change.eventBytes(true);
+        eventBytes += change.eventBytes();
         if (eventBytes <= maxEventBytes) {
             events.add(keys.event(change, true));
         } else {

@@ -20,6 +20,7 @@ import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Service;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.kv.RequestCheck;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
