@@ -1,8 +1,27 @@
 package io.muster.dist;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcd.jetcd.Auth;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.Election;
+import io.etcd.jetcd.KV;
+import io.etcd.jetcd.auth.Permission;
+import io.etcd.jetcd.op.Cmp;
+import io.etcd.jetcd.op.CmpTarget;
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.GetOption;
+import io.etcd.jetcd.options.PutOption;
+import io.etcd.jetcd.options.WatchOption;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import io.muster.testing.Eventually;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,24 +37,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import io.etcd.jetcd.KV;
-import io.etcd.jetcd.op.CmpTarget;
-import io.etcd.jetcd.Client;
-import io.etcd.jetcd.options.WatchOption;
-import io.etcd.jetcd.auth.Permission;
-import io.etcd.jetcd.Election;
-import io.etcd.jetcd.options.GetOption;
-import io.etcd.jetcd.ByteSequence;
-import java.nio.charset.StandardCharsets;
-import io.etcd.jetcd.op.Op;
-import io.etcd.jetcd.options.PutOption;
-import io.etcd.jetcd.Auth;
-import io.etcd.jetcd.ClientBuilder;
-import io.etcd.jetcd.op.Cmp;
 
 /// jetcd, with its own copy of the protocol, against three members.
 class JetcdIT {
@@ -47,7 +48,10 @@ class JetcdIT {
 
     @BeforeAll
     static void start() {
-        cluster = StaticCluster.start(List.of(Image.current().program("etcd").toString(), "--bcrypt-cost=4", "--election-timeout=3000"), data, 3);
+        cluster = StaticCluster.start(
+                List.of(Image.current().program("etcd").toString(), "--bcrypt-cost=4", "--election-timeout=3000"),
+                data,
+                3);
         shared = builder().build();
     }
 
@@ -64,7 +68,11 @@ class JetcdIT {
         var unchanged = new Cmp(bytes("kv/a"), Cmp.Op.EQUAL, CmpTarget.modRevision(first));
         var update = Op.put(bytes("kv/a"), bytes("2"), PutOption.DEFAULT);
 
-        assertTrue(await(kv.txn().If(unchanged).Then(update, Op.put(bytes("kv/b"), bytes("3"), PutOption.DEFAULT)).commit()).isSucceeded());
+        assertTrue(await(kv.txn()
+                        .If(unchanged)
+                        .Then(update, Op.put(bytes("kv/b"), bytes("3"), PutOption.DEFAULT))
+                        .commit())
+                .isSucceeded());
         assertFalse(await(kv.txn().If(unchanged).Then(update).commit()).isSucceeded());
         assertEquals(List.of("2", "3"), values(client(), "kv/", 0));
         assertEquals(List.of("1"), values(client(), "kv/", first));
@@ -77,14 +85,27 @@ class JetcdIT {
     @Test
     void watchSeesPastEventsAndTheExpiryOfALease() throws Exception {
         long lease = await(client().getLeaseClient().grant(60)).getID();
-        long revision = await(client().getKVClient().put(bytes("watched"), bytes("1"), PutOption.builder().withLeaseId(lease).build())).getHeader().getRevision();
+        long revision = await(client().getKVClient()
+                        .put(
+                                bytes("watched"),
+                                bytes("1"),
+                                PutOption.builder().withLeaseId(lease).build()))
+                .getHeader()
+                .getRevision();
         assertEquals(60, await(client().getLeaseClient().keepAliveOnce(lease)).getTTL());
         List<String> seen = new CopyOnWriteArrayList<>();
-        var options = WatchOption.builder().withRevision(revision).withPrevKV(true).build();
+        var options =
+                WatchOption.builder().withRevision(revision).withPrevKV(true).build();
 
-        try (var _ = client().getWatchClient().watch(bytes("watched"), options, response -> response.getEvents().forEach(event -> seen.add(event.getEventType() + " after " + text(event.getPrevKV().getValue()))))) {
+        try (var _ = client().getWatchClient().watch(bytes("watched"), options, response -> response.getEvents()
+                .forEach(event -> seen.add(event.getEventType() + " after "
+                        + text(event.getPrevKV().getValue()))))) {
             long brief = await(client().getLeaseClient().grant(5)).getID();
-            await(client().getKVClient().put(bytes("watched"), bytes("2"), PutOption.builder().withLeaseId(brief).build()));
+            await(client().getKVClient()
+                    .put(
+                            bytes("watched"),
+                            bytes("2"),
+                            PutOption.builder().withLeaseId(brief).build()));
             Eventually.await("three events", Duration.ofSeconds(60), () -> seen.size() == 3);
         }
 
@@ -108,21 +129,30 @@ class JetcdIT {
     @Test
     void electsALeaderThatProclaimsAndResigns() throws Exception {
         Election elections = client().getElectionClient();
-        var leader = await(elections.campaign(bytes("office"), await(client().getLeaseClient().grant(600)).getID(), bytes("first"))).getLeader();
-        var next = elections.campaign(bytes("office"), await(client().getLeaseClient().grant(600)).getID(), bytes("second"));
+        var leader = await(elections.campaign(
+                        bytes("office"),
+                        await(client().getLeaseClient().grant(600)).getID(),
+                        bytes("first")))
+                .getLeader();
+        var next = elections.campaign(
+                bytes("office"), await(client().getLeaseClient().grant(600)).getID(), bytes("second"));
         await(elections.proclaim(leader, bytes("still first")));
-        assertEquals("still first", text(await(elections.leader(bytes("office"))).getKv().getValue()));
+        assertEquals(
+                "still first",
+                text(await(elections.leader(bytes("office"))).getKv().getValue()));
 
         await(elections.resign(leader));
         await(next);
 
-        assertEquals("second", text(await(elections.leader(bytes("office"))).getKv().getValue()));
+        assertEquals(
+                "second", text(await(elections.leader(bytes("office"))).getKv().getValue()));
     }
 
     @Test
     void describesTheCluster() throws Exception {
         var members = await(client().getClusterClient().listMember()).getMembers();
-        var status = await(client().getMaintenanceClient().statusMember(cluster().clientUrl(0)));
+        var status =
+                await(client().getMaintenanceClient().statusMember(cluster().clientUrl(0)));
 
         assertEquals(3, members.size());
         assertTrue(members.stream().anyMatch(member -> member.getId() == status.getLeader()));
@@ -139,8 +169,10 @@ class JetcdIT {
         }
         await(auth.roleGrantPermission(bytes("app"), bytes("app/"), bytes("app0"), Permission.Type.READWRITE));
         await(auth.authEnable());
-        try (Client root = builder().user(bytes("root")).password(bytes("secret")).build();
-                Client app = builder().user(bytes("app")).password(bytes("secret")).build()) {
+        try (Client root =
+                        builder().user(bytes("root")).password(bytes("secret")).build();
+                Client app =
+                        builder().user(bytes("app")).password(bytes("secret")).build()) {
             try {
                 await(app.getKVClient().put(bytes("app/a"), bytes("1")));
                 assertEquals(List.of("1"), values(app, "app/", 0));
@@ -152,19 +184,24 @@ class JetcdIT {
             }
         }
         for (int i = 0; i < cluster().size(); i++) {
-            try (Client member = Client.builder().endpoints(cluster().clientUrl(i)).build()) {
-                Eventually.await("auth to be off", () -> values(member, "app/", 0).size() == 1);
+            try (Client member =
+                    Client.builder().endpoints(cluster().clientUrl(i)).build()) {
+                Eventually.await(
+                        "auth to be off", () -> values(member, "app/", 0).size() == 1);
             }
         }
     }
 
     private static List<String> values(Client client, String prefix, long revision) throws Exception {
         var options = GetOption.builder().isPrefix(true).withRevision(revision).build();
-        return await(client.getKVClient().get(bytes(prefix), options)).getKvs().stream().map(found -> text(found.getValue())).toList();
+        return await(client.getKVClient().get(bytes(prefix), options)).getKvs().stream()
+                .map(found -> text(found.getValue()))
+                .toList();
     }
 
     private static ClientBuilder builder() {
-        return Client.builder().endpoints(IntStream.range(0, 3).mapToObj(cluster()::clientUrl).toArray(String[]::new));
+        return Client.builder()
+                .endpoints(IntStream.range(0, 3).mapToObj(cluster()::clientUrl).toArray(String[]::new));
     }
 
     private static StaticCluster cluster() {

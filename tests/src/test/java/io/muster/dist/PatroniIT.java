@@ -1,5 +1,8 @@
 package io.muster.dist;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
 import com.google.protobuf.ByteString;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,9 +23,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import java.nio.file.attribute.PosixFilePermissions;
 
 /// Two Patroni clusters on the same members, one through each API.
 @Tag("system")
@@ -38,7 +39,8 @@ class PatroniIT {
                 PatroniNode v3Primary = new PatroniNode(data, "etcd3", hosts(members), 1);
                 PatroniNode v2Primary = new PatroniNode(data, "etcd", hosts(members), 1)) {
             List<PatroniNode> primaries = List.of(v3Primary, v2Primary);
-            primaries.forEach(primary -> primary.await("select count(*) from pg_roles where rolname = 'replicator'", "1"));
+            primaries.forEach(
+                    primary -> primary.await("select count(*) from pg_roles where rolname = 'replicator'", "1"));
             try (PatroniNode v3Replica = new PatroniNode(data, "etcd3", hosts(members), 2);
                     PatroniNode v2Replica = new PatroniNode(data, "etcd", hosts(members), 2)) {
                 List<PatroniNode> replicas = List.of(v3Replica, v2Replica);
@@ -59,19 +61,26 @@ class PatroniIT {
                 }
                 replicas.forEach(replica -> replica.await("select n, pg_is_in_recovery() from kept", "42|f"));
                 assertEquals(v3Replica.name(), v3Leader(members.clientUrl(survivor)));
-                assertEquals(Optional.of(v2Replica.name()), members.client(survivor).value("/service/etcd/leader"));
+                var v2Leader = members.client(survivor).get("/v2/keys/service/etcd/leader?quorum=true");
+                assertEquals(v2Replica.name(), v2Leader.json().at("/node/value").asText());
             }
         }
     }
 
     private static String hosts(StaticCluster members) {
-        return IntStream.range(0, members.size()).mapToObj(i -> URI.create(members.clientUrl(i)).getAuthority()).collect(Collectors.joining(","));
+        return IntStream.range(0, members.size())
+                .mapToObj(i -> URI.create(members.clientUrl(i)).getAuthority())
+                .collect(Collectors.joining(","));
     }
 
     private static String v3Leader(String url) {
         try (V3Channel member = V3Channel.plain(url, Duration.ofSeconds(30))) {
-            var reply = member.call(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("/service/etcd3/leader")).build()).join();
-            var response = (RangeResponse) assertInstanceOf(V3Channel.Reply.Response.class, reply).message();
+            var reply = member.call(RangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("/service/etcd3/leader"))
+                            .build())
+                    .join();
+            var response = (RangeResponse)
+                    assertInstanceOf(V3Channel.Reply.Response.class, reply).message();
             return response.getKvs(0).getValue().toStringUtf8();
         }
     }

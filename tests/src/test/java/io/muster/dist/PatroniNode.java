@@ -25,7 +25,9 @@ final class PatroniNode implements AutoCloseable {
     PatroniNode(Path parent, String section, String hosts, int number) throws IOException {
         name = section + "-" + number;
         directory = Files.createDirectories(parent.resolve(name));
-        Files.setOwner(directory, directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres"));
+        Files.setOwner(
+                directory,
+                directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres"));
         Path config = Files.writeString(directory.resolve("patroni.yml"), """
                 scope: %s
                 name: %s
@@ -48,17 +50,33 @@ final class PatroniNode implements AutoCloseable {
                     superuser: {username: postgres}
                     replication: {username: replicator, password: secret}
                   parameters: {unix_socket_directories: '', shared_buffers: 16MB, fsync: 'off'}
-                """.formatted(section, name, section, hosts, port + 1, port + 1, port, port, directory, programs(), directory));
-        process = ServerProcess.start(name, directory, Map.of("HOME", directory.toString()), List.of("setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", Prerequisites.program("patroni", "patroni").toString(), config.toString()));
+                """.formatted(
+                section, name, section, hosts, port + 1, port + 1, port, port, directory, programs(), directory));
+        process = ServerProcess.start(
+                name,
+                directory,
+                Map.of("HOME", directory.toString()),
+                List.of(
+                        "setpriv",
+                        "--reuid=postgres",
+                        "--regid=postgres",
+                        "--init-groups",
+                        Prerequisites.program("patroni", "patroni").toString(),
+                        config.toString()));
     }
 
     /// The directory of PostgreSQL's programs.
     static Path programs() throws IOException {
         Path versions = Path.of("/usr/lib/postgresql");
-        Prerequisites.require(Files.isDirectory(versions), "PostgreSQL is not installed (Debian: apt-get install postgresql)");
+        Prerequisites.require(
+                Files.isDirectory(versions), "PostgreSQL is not installed (Debian: apt-get install postgresql)");
         try (var installed = Files.list(versions)) {
-            return installed.map(version -> version.resolve("bin")).filter(bin -> Files.exists(bin.resolve("initdb"))).max(Comparator.naturalOrder())
-                    .orElseThrow(() -> Prerequisites.skip("PostgreSQL's server is not installed (Debian: apt-get install postgresql)"));
+            return installed
+                    .map(version -> version.resolve("bin"))
+                    .filter(bin -> Files.exists(bin.resolve("initdb")))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow(() -> Prerequisites.skip(
+                            "PostgreSQL's server is not installed (Debian: apt-get install postgresql)"));
         }
     }
 
@@ -68,14 +86,27 @@ final class PatroniNode implements AutoCloseable {
 
     /// The output of a statement; empty if it fails.
     Optional<String> sql(String statement) throws IOException {
-        Command psql = Command.run(directory, programs().resolve("psql").toString(), "-XAtq", "-h", "127.0.0.1", "-p", "" + port, "-U", "postgres", "-c", statement);
+        Command psql = Command.run(
+                directory,
+                programs().resolve("psql").toString(),
+                "-XAtq",
+                "-h",
+                "127.0.0.1",
+                "-p",
+                "" + port,
+                "-U",
+                "postgres",
+                "-c",
+                statement);
         return psql.exitCode() == 0 ? Optional.of(psql.output().strip()) : Optional.empty();
     }
 
     /// Waits until a statement has this output.
     void await(String statement, String output) {
         try {
-            Eventually.polling(name + " to return '" + output + "' for " + statement, Duration.ofSeconds(1)).atMost(Duration.ofMinutes(3)).until(() -> sql(statement).equals(Optional.of(output)));
+            Eventually.polling(name + " to return '" + output + "' for " + statement, Duration.ofSeconds(1))
+                    .atMost(Duration.ofMinutes(3))
+                    .until(() -> sql(statement).equals(Optional.of(output)));
         } catch (RuntimeException e) {
             throw new AssertionError(process.output(), e);
         }

@@ -1,11 +1,12 @@
 package io.muster.keyspace.server.config;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.keyspace.server.v3.call.V3Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class V3FlagsTest {
     @Test
@@ -15,16 +16,29 @@ class V3FlagsTest {
 
     @Test
     void retentionIsHoursADurationOrRevisions() throws Exception {
-        assertEquals(new V3Settings.AutoCompaction.Periodic(Duration.ofHours(8)), settings("--auto-compaction-retention=8").autoCompaction());
-        assertEquals(new V3Settings.AutoCompaction.Periodic(Duration.ofMinutes(90)), settings("--auto-compaction-retention=1h30m").autoCompaction());
-        assertEquals(new V3Settings.AutoCompaction.Revisions(1000), settings("--auto-compaction-mode=revision", "--auto-compaction-retention=1000").autoCompaction());
-        assertEquals(new V3Settings.AutoCompaction.Off(), settings("--auto-compaction-retention=0s").autoCompaction());
-        assertEquals(new V3Settings.AutoCompaction.Off(), settings("--auto-compaction-mode=revision", "--auto-compaction-retention=5m").autoCompaction());
+        assertEquals(
+                new V3Settings.AutoCompaction.Periodic(Duration.ofHours(8)),
+                settings("--auto-compaction-retention=8").autoCompaction());
+        assertEquals(
+                new V3Settings.AutoCompaction.Periodic(Duration.ofMinutes(90)),
+                settings("--auto-compaction-retention=1h30m").autoCompaction());
+        assertEquals(
+                new V3Settings.AutoCompaction.Revisions(1000),
+                settings("--auto-compaction-mode=revision", "--auto-compaction-retention=1000")
+                        .autoCompaction());
+        assertEquals(
+                new V3Settings.AutoCompaction.Off(),
+                settings("--auto-compaction-retention=0s").autoCompaction());
+        assertEquals(
+                new V3Settings.AutoCompaction.Off(),
+                settings("--auto-compaction-mode=revision", "--auto-compaction-retention=5m")
+                        .autoCompaction());
     }
 
     @Test
     void acceptsEtcdsLargestAndNegativeValues() throws Exception {
-        V3Settings settings = settings("--max-concurrent-streams=4294967295", "--quota-backend-bytes=-1", "--bcrypt-cost=99");
+        V3Settings settings =
+                settings("--max-concurrent-streams=4294967295", "--quota-backend-bytes=-1", "--bcrypt-cost=99");
 
         assertEquals(V3Settings.DEFAULT, settings);
         assertEquals(8L << 30, settings("--quota-backend-bytes=8589934592").quotaBytes());
@@ -35,7 +49,9 @@ class V3FlagsTest {
         String old = "--experimental-watch-progress-notify-interval=5s";
 
         assertEquals(Duration.ofSeconds(5), settings(old).progressNotifyInterval());
-        assertEquals(Duration.ofSeconds(7), settings(old, "--watch-progress-notify-interval=7s").progressNotifyInterval());
+        assertEquals(
+                Duration.ofSeconds(7),
+                settings(old, "--watch-progress-notify-interval=7s").progressNotifyInterval());
     }
 
     @Test

@@ -1,23 +1,28 @@
 package io.muster.keyspace.server.v3.kv;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.keyspace.server.v3.call.V3Settings;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class CompactionScheduleTest {
     private static final long MINUTE = Duration.ofMinutes(1).toNanos();
 
     @Test
     void shortRetentionCompactsOncePerRetention() {
-        assertEquals(Map.of(30L, 100L, 60L, 130L, 90L, 160L), targets(new V3Settings.AutoCompaction.Periodic(Duration.ofMinutes(30)), 100));
+        assertEquals(
+                Map.of(30L, 100L, 60L, 130L, 90L, 160L),
+                targets(new V3Settings.AutoCompaction.Periodic(Duration.ofMinutes(30)), 100));
     }
 
     @Test
     void longRetentionCompactsHourly() {
-        assertEquals(Map.of(180L, 100L, 240L, 160L, 300L, 220L), targets(new V3Settings.AutoCompaction.Periodic(Duration.ofHours(3)), 310));
+        assertEquals(
+                Map.of(180L, 100L, 240L, 160L, 300L, 220L),
+                targets(new V3Settings.AutoCompaction.Periodic(Duration.ofHours(3)), 310));
     }
 
     @Test

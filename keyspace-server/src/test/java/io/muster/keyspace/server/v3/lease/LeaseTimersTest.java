@@ -1,10 +1,11 @@
 package io.muster.keyspace.server.v3.lease;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.muster.grpc.log.LeaseTimeLeft;
 import io.muster.grpc.log.StoredLease;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class LeaseTimersTest {
     private final LeaseTimers timers = new LeaseTimers();
@@ -74,6 +75,10 @@ class LeaseTimersTest {
     }
 
     private static LeaseTimeLeft report(long stamp, long remaining) {
-        return LeaseTimeLeft.newBuilder().setId(7).setStamp(stamp).setRemainingTtl(remaining).build();
+        return LeaseTimeLeft.newBuilder()
+                .setId(7)
+                .setStamp(stamp)
+                .setRemainingTtl(remaining)
+                .build();
     }
 }

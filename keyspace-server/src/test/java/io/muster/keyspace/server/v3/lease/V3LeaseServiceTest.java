@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.v3.lease;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.protobuf.Message;
 import io.muster.grpc.log.LeaseCommand;
 import io.muster.grpc.log.LeaseTimeLeft;
@@ -33,8 +36,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("integration")
 class V3LeaseServiceTest {
@@ -76,7 +77,9 @@ class V3LeaseServiceTest {
             long lease = cluster().client(1).grant(600);
             assertEquals(600, keepAlive(cluster().client(id), lease));
 
-            cluster().client(2).call(LeaseRevokeRequest.newBuilder().setID(lease).build(), LeaseRevokeResponse.class);
+            cluster()
+                    .client(2)
+                    .call(LeaseRevokeRequest.newBuilder().setID(lease).build(), LeaseRevokeResponse.class);
             assertEquals(0, keepAlive(cluster().client(id), lease));
         }
     }
@@ -93,7 +96,10 @@ class V3LeaseServiceTest {
 
         members.isolate(deposed);
         members.awaitLeader();
-        renewUntil(client, lease, () -> System.nanoTime() - start > Duration.ofSeconds(7).toNanos());
+        renewUntil(
+                client,
+                lease,
+                () -> System.nanoTime() - start > Duration.ofSeconds(7).toNanos());
         members.rejoin(deposed);
         long revision = client.put("after", "1");
         renewUntil(client, lease, () -> members.member(deposed).v3().state().revision() >= revision);
@@ -113,8 +119,12 @@ class V3LeaseServiceTest {
         }
         keepAlive(client, lease);
 
-        var late = LeaseCommand.newBuilder().setTimeLeft(LeaseTimeLeft.newBuilder().setId(lease).setStamp(stamp));
-        Result<Message> result = TestCluster.await(log.propose(V3Command.newBuilder().setIdentity(V3Context.MEMBER).setLease(late).build()));
+        var late = LeaseCommand.newBuilder()
+                .setTimeLeft(LeaseTimeLeft.newBuilder().setId(lease).setStamp(stamp));
+        Result<Message> result = TestCluster.await(log.propose(V3Command.newBuilder()
+                .setIdentity(V3Context.MEMBER)
+                .setLease(late)
+                .build()));
 
         assertEquals(V3Error.LEASE_NOT_FOUND.result(), result);
         assertEquals(600, timeToLive(client, lease).getGrantedTTL());
@@ -138,13 +148,21 @@ class V3LeaseServiceTest {
         long lease = client.grant(600);
         try (var stream = client.open(LeaseKeepAliveRequest.class, LeaseKeepAliveResponse.class)) {
             for (long i = 0; i < 600; i++) {
-                stream.request(LeaseKeepAliveRequest.newBuilder().setID(i % 2 == 0 ? lease : i).build());
+                stream.request(LeaseKeepAliveRequest.newBuilder()
+                        .setID(i % 2 == 0 ? lease : i)
+                        .build());
             }
             stream.halfClose();
 
             assertEquals(Optional.empty(), stream.awaitEnd());
-            List<String> expected = IntStream.range(0, 600).mapToObj(i -> i % 2 == 0 ? lease + " 600" : i + " 0").toList();
-            assertEquals(expected, stream.drain().stream().map(response -> response.getID() + " " + response.getTTL()).toList());
+            List<String> expected = IntStream.range(0, 600)
+                    .mapToObj(i -> i % 2 == 0 ? lease + " 600" : i + " 0")
+                    .toList();
+            assertEquals(
+                    expected,
+                    stream.drain().stream()
+                            .map(response -> response.getID() + " " + response.getTTL())
+                            .toList());
         }
     }
 
