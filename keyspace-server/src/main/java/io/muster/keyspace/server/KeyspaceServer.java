@@ -3,10 +3,12 @@ package io.muster.keyspace.server;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.api.ClientApi;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.api.MonitoringPort;
+import io.muster.keyspace.server.api.V3Roots;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -41,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +106,7 @@ public final class KeyspaceServer implements RunningServer {
         if (config.dialect() == Dialect.V0_4) {
             MachineRemoval.begin(member);
         }
-        V3Runtime v3 = new V3Runtime(member, config.v3(), meters);
+        V3Runtime v3 = new V3Runtime(member, config.v3(), V3Guard.policy(config, origin, member), meters);
         ClientApi api;
         try {
             api = ClientApi.start(
@@ -266,13 +269,18 @@ public final class KeyspaceServer implements RunningServer {
                 .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
                 .toList();
         boolean changeable = config.dialect() == Dialect.V0_4;
+        // The peer port opens before the member exists.
+        var v3Roots = new CompletableFuture<Supplier<Access>>();
         PeerPort peerPort = new PeerPort(
                 listen,
                 tls.toPeers(),
-                config.clients().v2() ? cluster -> new MachinePeerApi(cluster, changeable) : null,
+                config.clients().v2()
+                        ? cluster -> new MachinePeerApi(cluster, changeable, () -> v3Roots.getNow(() -> V3Roots.UNKNOWN)
+                                .get())
+                        : null,
                 config.clients().limits().patience());
         try {
-            return Member.start(
+            Member member = Member.start(
                     new MemberSettings(
                             membership,
                             config.data(),
@@ -282,6 +290,8 @@ public final class KeyspaceServer implements RunningServer {
                             OffsetClock.ofProcess(),
                             written),
                     meters);
+            v3Roots.complete(new V3Roots(member));
+            return member;
         } catch (UnusableDataDir | ListenFailure e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }

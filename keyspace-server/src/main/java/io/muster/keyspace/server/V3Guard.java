@@ -1,19 +1,59 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.Key;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.v3.call.V3Policy;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Reports the v3 data of an etcd directory at every start, and keeps the v2 API from opening what etcd kept closed.
+/// Reports the v3 data of an etcd directory at every start, and keeps either API from opening what was closed.
 record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consumer<EtcdOrigin> {
+    private static final String OPT_IN = "--enable-v3=true (ETCD_ENABLE_V3=true)";
+
+    /// The conditions under which a running member serves the v3 API.
+    ///
+    /// @param origin the saved [EtcdOrigin]; empty if there is none
+    static V3Policy policy(ServerConfig config, String origin, MemberView member) {
+        boolean servesV2 = config.clients().v2();
+        if (config.v3Requested()) {
+            return new V3Policy(servesV2, Optional::empty);
+        }
+        Optional<String> replaced = EtcdOrigin.parse(origin).flatMap(V3Guard::v3Refusal);
+        return new V3Policy(servesV2, () -> replaced.isPresent() || servesV2 ? replaced : closedPort(member));
+    }
+
+    private static Optional<String> v3Refusal(EtcdOrigin origin) {
+        return origin.v3ClosedBecause()
+                .map(reason -> "the v3 API is closed: " + reason + "; keep using etcd, or set " + OPT_IN
+                        + " to serve a new v3 keyspace without them");
+    }
+
+    // Before v3, --enable-v2=false kept clients from the data and the membership of an unprotected cluster.
+    private static Optional<String> closedPort(MemberView member) {
+        boolean wasClosed = !member.v3InUse().isDone()
+                && !member.access().enabled()
+                && member.survey()
+                        .find(Key.ROOT)
+                        .filter(root -> root.size() > 0)
+                        .isPresent();
+        return wasClosed
+                ? Optional.of(
+                        "the v3 API is closed: this member has --enable-v2=false, and its cluster has only v2 data and no"
+                                + " authentication; set " + OPT_IN + " to open it")
+                : Optional.empty();
+    }
+
     /// @throws UnusableDataDir when the v2 API was not requested explicitly, but must be
     @Override
     public void accept(EtcdOrigin origin) {
-        origin.closedBecause().ifPresent(reason -> {
+        boolean onlyV3 = config.v3Requested() && !config.clients().v2();
+        origin.closedBecause().filter(_ -> !onlyV3).ifPresent(reason -> {
             if (!config.v2Requested()) {
                 throw new UnusableDataDir("refusing to start on data directory " + config.dataDir() + ": " + reason
-                        + ". etcd's v3 store has " + origin.v3() + ", and Muster serves only the v2 API. Keep using"
+                        + ". etcd's v3 store has " + origin.v3() + ", which Muster does not import. Keep using"
                         + " etcd, or set --enable-v2=true (ETCD_ENABLE_V2=true; with a configuration file,"
                         + " 'enable-v2: true' in it) and restrict access with"
                         + " --client-cert-auth or etcdctl auth enable");
@@ -27,5 +67,10 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
                     + " set --enable-v2=true to confirm, or --enable-v2=false to close it");
         }
         origin.v3Warning(config.dataDir()).ifPresent(warnings);
+        if (config.v3().enabled() && !config.v3Requested()) {
+            v3Refusal(origin)
+                    .ifPresent(refusal ->
+                            warnings.accept(refusal + ". Start members that you add later with --enable-v3=false"));
+        }
     }
 }

@@ -1,43 +1,184 @@
 package io.muster.mvcc.auth;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.grpc.log.AuthCommand;
 import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.StoredRole;
+import io.muster.grpc.log.StoredToken;
+import io.muster.grpc.log.StoredUser;
 import io.muster.grpc.log.V3Command;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.TableReader;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
-/// Users, roles and whether auth is enabled. Immutable.
+/// Users, roles, simple tokens and whether auth is enabled. Immutable.
 public final class AuthState {
+    /// The name of the user that auth needs, and of the role that may do everything.
+    public static final String ROOT = "root";
+
+    static final AuthState EMPTY =
+            new AuthState(false, 1, HashTreePMap.empty(), HashTreePMap.empty(), TokenTable.EMPTY, 0);
+
+    /// The order of etcd's lists.
+    static final Comparator<String> NAME_ORDER = Comparator.comparing(ByteString::copyFromUtf8, KeyRange.ORDER);
+
+    private final boolean enabled;
+    private final long revision;
+    final PMap<String, StoredUser> users;
+    final PMap<String, RoleRanges> roles;
+    final TokenTable tokens;
+    /// The size of users and roles, which is limited because they are in memory.
+    final long bytes;
+
     /// The effect of an auth command.
     ///
     /// @param result a response without a header
     public record Change(AuthState state, Result<Message> result) {}
 
+    AuthState(
+            boolean enabled,
+            long revision,
+            PMap<String, StoredUser> users,
+            PMap<String, RoleRanges> roles,
+            TokenTable tokens,
+            long bytes) {
+        this.enabled = enabled;
+        this.revision = revision;
+        this.users = users;
+        this.roles = roles;
+        this.tokens = tokens;
+        this.bytes = bytes;
+    }
+
     public static AuthState load(TableReader tables) {
-        return new AuthState();
+        return AuthRows.load(tables);
     }
 
     public boolean enabled() {
-        return false;
+        return enabled;
+    }
+
+    /// Starts at 1, and grows with each change of a user or role and when auth is disabled.
+    public long revision() {
+        return revision;
+    }
+
+    public @Nullable StoredUser user(String name) {
+        return users.get(name);
+    }
+
+    public @Nullable StoredRole role(String name) {
+        RoleRanges role = roles.get(name);
+        return role == null ? null : role.stored();
+    }
+
+    public List<String> userNames() {
+        return sorted(users.keySet());
+    }
+
+    public List<String> roleNames() {
+        return sorted(roles.keySet());
+    }
+
+    /// The simple token with this digest. It may have expired, and its identity may be void.
+    public @Nullable StoredToken token(ByteString digest) {
+        return tokens.byDigest().get(digest);
     }
 
     /// Why the command's identity may not run it, nested transactions and the keys of leases included; null if it may.
     public @Nullable V3Error check(V3Command command, TableReader tables) {
-        return null;
+        Identity identity = command.getIdentity();
+        if (isExempt(identity)) {
+            return null;
+        }
+        V3Error error = checkUser(identity);
+        if (error != null) {
+            return error;
+        }
+        return isRoot(identity) || new CommandRights(rights(identity), tables).allow(command)
+                ? null
+                : V3Error.PERMISSION_DENIED;
     }
 
     /// Why the identity may not read all keys of a range; null if it may.
     public @Nullable V3Error checkRead(Identity identity, KeyRange range) {
-        return null;
+        V3Error error = checkUser(identity);
+        if (error != null || isRoot(identity)) {
+            return error;
+        }
+        return rights(identity).mayRead(range) ? null : V3Error.PERMISSION_DENIED;
+    }
+
+    /// Why the identity may not do what needs the root role; null if it may.
+    public @Nullable V3Error checkRoot(Identity identity) {
+        V3Error error = checkUser(identity);
+        return error != null || isRoot(identity) ? error : V3Error.PERMISSION_DENIED;
+    }
+
+    /// Why the identity is not that of a current user; null if it is, or auth is disabled.
+    public @Nullable V3Error checkUser(Identity identity) {
+        if (isExempt(identity)) {
+            return null;
+        }
+        if (identity.getUser().isEmpty()) {
+            return V3Error.USER_EMPTY;
+        }
+        StoredUser user = users.get(identity.getUser());
+        if (user == null) {
+            return V3Error.PERMISSION_DENIED;
+        }
+        return identity.getAuthRevision() < user.getPasswordRevision() ? V3Error.AUTH_OLD_REVISION : null;
     }
 
     /// Applies a command that passed [#check].
     public Change apply(AuthCommand command, Overlay tables) {
-        throw new UnsupportedOperationException();
+        AuthRows rows = new AuthRows(this, tables);
+        Result<Message> result = new AuthCommands(this, rows).apply(command);
+        return new Change(result instanceof Result.Ok ? rows.state() : this, result);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof AuthState that
+                && enabled == that.enabled
+                && revision == that.revision
+                && users.equals(that.users)
+                && roles.equals(that.roles)
+                && tokens.byDigest().equals(that.tokens.byDigest());
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(revision);
+    }
+
+    private boolean isExempt(Identity identity) {
+        return !enabled || identity.getRoot();
+    }
+
+    private boolean isRoot(Identity identity) {
+        return isExempt(identity) || rolesOf(identity).contains(ROOT);
+    }
+
+    private KeyRights rights(Identity identity) {
+        return new KeyRights(rolesOf(identity), roles);
+    }
+
+    private List<String> rolesOf(Identity identity) {
+        return users.getOrDefault(identity.getUser(), StoredUser.getDefaultInstance())
+                .getRolesList();
+    }
+
+    private static List<String> sorted(Collection<String> names) {
+        return names.stream().sorted(NAME_ORDER).toList();
     }
 }

@@ -40,7 +40,7 @@ final class KeyPairCheck {
         return "the certificate of " + certificate.getSubjectX500Principal() + " in " + file;
     }
 
-    private static boolean belongs(PublicKey publicKey, PrivateKey key) {
+    static boolean belongs(PublicKey publicKey, PrivateKey key) {
         String algorithm =
                 switch (publicKey.getAlgorithm()) {
                     case "RSA" -> "SHA256withRSA";

@@ -20,6 +20,11 @@ final class OlderKeys {
         return Der.sequence(VERSION, RSA, Der.element(Der.OCTETS, key));
     }
 
+    /// An RSA public key in PKCS #1, the block `RSA PUBLIC KEY`, as X.509 encodes it.
+    static byte[] ofPublicPkcs1(byte[] key) {
+        return Der.sequence(RSA, Der.element(Der.BITS, new byte[1], key));
+    }
+
     /// A key on an elliptic curve in SEC 1, the block `EC PRIVATE KEY`.
     ///
     /// @throws IllegalArgumentException when it does not name its curve

@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -90,12 +92,41 @@ final class Pem {
         throw new UnusableTls(file + " holds no private key: it must have a block such as -----BEGIN PRIVATE KEY-----");
     }
 
+    /// The public key of a file, or of its first certificate.
+    static PublicKey publicKey(Path file) throws UnusableTls {
+        for (PemBlock block : PemBlock.of(read(file))) {
+            try {
+                if (block.label().endsWith("CERTIFICATE")) {
+                    return certificate(block).getPublicKey();
+                }
+                if (block.label().endsWith("PUBLIC KEY")) {
+                    var spec = new X509EncodedKeySpec(
+                            block.label().startsWith("RSA")
+                                    ? OlderKeys.ofPublicPkcs1(block.content())
+                                    : block.content());
+                    return key(factory -> factory.generatePublic(spec));
+                }
+            } catch (GeneralSecurityException | RuntimeException e) {
+                throw new UnusableTls("the key in " + file + " cannot be read: " + Reason.of(e), e);
+            }
+        }
+        throw new UnusableTls(file + " holds no public key: it must have a block such as -----BEGIN PUBLIC KEY-----");
+    }
+
+    private interface KeyDecoder<K> {
+        K decode(KeyFactory factory) throws InvalidKeySpecException;
+    }
+
     private static PrivateKey key(byte[] pkcs8) throws GeneralSecurityException {
+        return key(factory -> factory.generatePrivate(new PKCS8EncodedKeySpec(pkcs8)));
+    }
+
+    private static <K> K key(KeyDecoder<K> decoder) throws GeneralSecurityException {
         InvalidKeySpecException refusal =
                 new InvalidKeySpecException("it is damaged, or not an RSA, EC or Ed25519 key");
         for (String algorithm : ALGORITHMS) {
             try {
-                return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+                return decoder.decode(KeyFactory.getInstance(algorithm));
             } catch (InvalidKeySpecException e) {
                 // wrong kind of key; try the next one
                 refusal.addSuppressed(e);

@@ -16,8 +16,12 @@ record AdminChange(MemberView member, Exchange exchange) {
     private static final Failure DENIED = new Failure(ErrorCode.UNAUTHORIZED, "Insufficient credentials", 0);
 
     CompletableFuture<CommandOutcome> propose(Supplier<CompletableFuture<CommandOutcome>> change) {
-        return member.onceCaughtUp(
-                () -> exchange.isDenied() ? CompletableFuture.completedFuture(DENIED) : change.get());
+        return member.onceCaughtUp(() -> new V3Roots(member).linearize().thenCompose(current -> {
+            if (!current) {
+                return CompletableFuture.completedFuture(V3Roots.NO_QUORUM);
+            }
+            return exchange.isDenied() ? CompletableFuture.completedFuture(DENIED) : change.get();
+        }));
     }
 
     /// Responds to a change that has failed.

@@ -45,10 +45,13 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     private record Shown(String header, Caller.Known caller) {}
 
     private final Supplier<Access> access;
+    private final Supplier<Access> v3Roots;
     private final Passwords passwords;
 
     /// @param access the current state, called from any thread
-    Authenticator(Supplier<Access> access, Passwords passwords) {
+    /// @param v3Roots the administrators while v2 auth is disabled
+    Authenticator(Supplier<Access> access, Supplier<Access> v3Roots, Passwords passwords) {
+        this.v3Roots = v3Roots;
         this.access = access;
         this.passwords = passwords;
     }
@@ -56,8 +59,8 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     /// An authenticator that shares nothing with that of the client port.
     ///
     /// @param access the current state, called from any thread
-    public static Authenticator of(Supplier<Access> access) {
-        return new Authenticator(access, new Passwords(InstantSource.system(), Passwords.COST));
+    public static Authenticator of(Supplier<Access> access, Supplier<Access> v3Roots) {
+        return new Authenticator(access, v3Roots, new Passwords(InstantSource.system(), Passwords.COST));
     }
 
     @Override
@@ -72,12 +75,13 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     @Override
     public void identify(Exchange exchange) {
-        identify(exchange.request(), exchange.response(), exchange.callback(), exchange);
+        Access users = exchange.route().audience() == Audience.KEY_USERS ? access.get() : administrators();
+        identify(users, exchange.request(), exchange.response(), exchange.callback(), exchange);
     }
 
     @Override
     public boolean isAdmin(Exchange exchange) {
-        Access now = access.get();
+        Access now = administrators();
         return !now.enabled()
                 || (exchange.caller() instanceof Caller.Known known
                         && user(known, now)
@@ -98,7 +102,13 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
     ///
     /// @param service must not block
     void identify(Request request, Response response, Callback callback, Consumer<? super Caller> service) {
-        CompletableFuture<Caller> caller = caller(request, request.getHeaders().get(HttpHeader.AUTHORIZATION));
+        identify(access.get(), request, response, callback, service);
+    }
+
+    private void identify(
+            Access users, Request request, Response response, Callback callback, Consumer<? super Caller> service) {
+        CompletableFuture<Caller> caller =
+                caller(users, request, request.getHeaders().get(HttpHeader.AUTHORIZATION));
         if (caller.isDone() && !caller.isCompletedExceptionally()) {
             service.accept(caller.join());
             return;
@@ -172,8 +182,12 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
         return user(known, access.get()).isPresent();
     }
 
-    private CompletableFuture<Caller> caller(Request request, @Nullable String header) {
-        Access now = access.get();
+    private Access administrators() {
+        Access v2 = access.get();
+        return v2.enabled() ? v2 : v3Roots.get();
+    }
+
+    private CompletableFuture<Caller> caller(Access now, Request request, @Nullable String header) {
         if (header == null || header.isEmpty()) {
             return CompletableFuture.completedFuture(now.enabled() ? shown(request, now) : Caller.GUEST);
         }

@@ -5,12 +5,13 @@ import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.ClientConnector;
 import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Gatekeeper;
+import io.muster.keyspace.server.web.PlainText;
 import java.util.EnumSet;
 import java.util.Set;
 
 /// Delays the identification of callers while a new member receives the state. Until then it has no users, so it
 /// would admit everybody.
-record CatchUpGate(MemberView member, Authenticator authenticator, KeysHandler keys) implements Gatekeeper {
+record CatchUpGate(MemberView member, V3Roots v3, Authenticator authenticator, KeysHandler keys) implements Gatekeeper {
     @Override
     public Set<Audience> audiences() {
         Set<Audience> audiences = EnumSet.copyOf(authenticator.audiences());
@@ -21,7 +22,7 @@ record CatchUpGate(MemberView member, Authenticator authenticator, KeysHandler k
     @Override
     public void identify(Exchange exchange) {
         if (!member.isPartial() || exchange.route().audience() == Audience.ANYONE_IDENTIFIED) {
-            authenticator.identify(exchange);
+            identifyWithV3(exchange);
             return;
         }
         var _ = member.keyspace()
@@ -30,7 +31,7 @@ record CatchUpGate(MemberView member, Authenticator authenticator, KeysHandler k
                     if (member.isPartial()) {
                         keys.respond(outcome, exchange);
                     } else {
-                        authenticator.identify(exchange);
+                        identifyWithV3(exchange);
                     }
                 }));
     }
@@ -43,5 +44,20 @@ record CatchUpGate(MemberView member, Authenticator authenticator, KeysHandler k
     @Override
     public void deny(Exchange exchange) {
         authenticator.deny(exchange);
+    }
+
+    private void identifyWithV3(Exchange exchange) {
+        if (exchange.route().audience() != Audience.ADMIN || !V3Roots.UNKNOWN.equals(v3.get())) {
+            authenticator.identify(exchange);
+            return;
+        }
+        var _ = v3.caughtUp()
+                .thenAccept(current -> ClientConnector.runWhereServed(exchange.request(), () -> {
+                    if (current) {
+                        authenticator.identify(exchange);
+                    } else {
+                        PlainText.send(503, V3Roots.NO_QUORUM.cause() + "\n", exchange.response(), exchange.callback());
+                    }
+                }));
     }
 }

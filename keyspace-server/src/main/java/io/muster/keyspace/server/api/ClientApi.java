@@ -34,6 +34,7 @@ public final class ClientApi implements AutoCloseable {
     private final LeaderUptime leadership;
     private final KeysHandler keys;
     private final Passwords passwords;
+    private final V3Roots v3Roots;
     private final Authenticator authenticator;
     private final StatusApi status;
     private final ProbesApi probes;
@@ -59,7 +60,8 @@ public final class ClientApi implements AutoCloseable {
         this.usage = PortUsage.ofPort(settings.limits(), meters);
         this.keys = new KeysHandler(member.keyspace(), member.clusterId(), member::status, settings, usage, meters);
         this.passwords = new Passwords(clock, passwordCost);
-        this.authenticator = new Authenticator(member::access, passwords);
+        this.v3Roots = new V3Roots(member);
+        this.authenticator = new Authenticator(member::access, v3Roots, passwords);
         QuorumProbe quorum = new QuorumProbe(member);
         this.status = new StatusApi(member, quorum, settings.dialect());
         this.probes = new ProbesApi(quorum);
@@ -129,7 +131,7 @@ public final class ClientApi implements AutoCloseable {
     private void configure(JavalinConfig config, List<HttpServerSetup.Listener> sockets, ClientSettings settings) {
         Dialect dialect = settings.dialect();
         HttpServerSetup.apply(config);
-        Routes routes = new Routes("client", new CatchUpGate(member, authenticator, keys));
+        Routes routes = new Routes("client", new CatchUpGate(member, v3Roots, authenticator, keys));
         config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(routes, usage, settings)));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests

@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 /// password is compared. This digest belongs to the hash, so it is void after a change of the password.
 /// Permissions are never cached. Futures complete on the checking threads, so callers must move longer work
 /// elsewhere.
-final class Passwords implements AutoCloseable {
+public final class Passwords implements AutoCloseable {
     /// etcd's default bcrypt cost.
     static final int COST = 10;
 
@@ -54,7 +54,7 @@ final class Passwords implements AutoCloseable {
 
     /// @param clock the clock by which wrong passwords are forgotten
     /// @param cost the bcrypt cost of new hashes
-    Passwords(InstantSource clock, int cost) {
+    public Passwords(InstantSource clock, int cost) {
         this.cost = cost;
         this.guesses = new PasswordGuesses(clock);
     }
@@ -62,7 +62,7 @@ final class Passwords implements AutoCloseable {
     /// The hash of a new password, with its own salt.
     ///
     /// @return fails with [RejectedExecutionException] when too many wait
-    CompletableFuture<String> hash(String password) {
+    public CompletableFuture<String> hash(String password) {
         byte[] bytes = Utf8.encode(password);
         return inTurn(HASHING, () -> {
             byte[] hash = BCrypt.with(Version.VERSION_2A, random, truncating).hash(cost, bytes);
@@ -76,7 +76,7 @@ final class Passwords implements AutoCloseable {
     ///
     /// @param from the address of the client
     /// @return already complete when the right password is known
-    CompletableFuture<Boolean> fits(User user, String password, InetAddress from) {
+    public CompletableFuture<Boolean> fits(User user, String password, InetAddress from) {
         if (password.isEmpty()) {
             return WRONG;
         }
@@ -113,6 +113,13 @@ final class Passwords implements AutoCloseable {
             }
         });
         return first;
+    }
+
+    /// 128 unguessable bits in hexadecimal.
+    public String newSecret() {
+        byte[] secret = new byte[16];
+        random.nextBytes(secret);
+        return HexFormat.of().formatHex(secret);
     }
 
     @Override

@@ -44,6 +44,8 @@ final class SnapshotApi {
         // pool waits
         context.future(() -> member.keyspace()
                 .get(BARRIER)
+                .thenCompose(barrier ->
+                        new V3Roots(member).linearize().thenApply(current -> current ? barrier : V3Roots.NO_QUORUM))
                 .thenCompose(this::state)
                 .thenAcceptAsync(state -> send(state, context), Thread::startVirtualThread)
                 .exceptionally(fault -> {

@@ -49,22 +49,13 @@ final class Etcd3Flags {
     }
 
     private static List<Flag> refused() {
-        return List.of(
-                new Flag(
-                        "experimental-enable-v2v3",
-                        TEXT,
-                        "",
-                        Use.REFUSED,
-                        "etcd stores these v2 keys in its v3 database, which Muster does not serve; copy them with"
-                                + " etcdctl export and import, and remove this setting"),
-                new Flag(
-                        "auth-token",
-                        // etcd ignores the options of simple tokens.
-                        new Kind.Matching("simple(,[^,=]*=[^,=]*){0,100}", "use simple"),
-                        "simple",
-                        Use.REFUSED,
-                        "Muster issues no v3 auth tokens; protect the v2 API with etcdctl auth enable or client"
-                                + " certificates, and remove this setting"));
+        return List.of(new Flag(
+                "experimental-enable-v2v3",
+                TEXT,
+                "",
+                Use.REFUSED,
+                "etcd stores these v2 keys in its v3 database, which Muster does not serve; copy them with"
+                        + " etcdctl export and import, and remove this setting"));
     }
 
     private static List<Flag> tuning() {

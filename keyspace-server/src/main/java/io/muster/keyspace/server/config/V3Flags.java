@@ -5,6 +5,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
 import io.muster.keyspace.server.config.Flag.Use;
+import io.muster.keyspace.server.v3.auth.TokenOptions;
 import io.muster.keyspace.server.v3.call.V3Settings;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -68,6 +69,11 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                         "same as --watch-progress-notify-interval"),
                 obeyed("max-learners", INTEGER, "1", "maximum learners in the cluster, up to 2"),
                 obeyed("experimental-max-learners", INTEGER, "", "same as --max-learners"),
+                obeyed(
+                        "auth-token",
+                        new Kind.Text(),
+                        "simple",
+                        "type of v3 auth tokens: simple, or jwt,sign-method=RS256,priv-key=FILE,pub-key=FILE,ttl=5m"),
                 obeyed("auth-token-ttl", COUNT, "300", "idle seconds until a simple v3 token expires"),
                 obeyed("bcrypt-cost", COUNT, "10", "bcrypt cost of v3 passwords, 4 to 31"));
     }
@@ -90,8 +96,9 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                 autoCompaction(),
                 progressInterval(),
                 maxLearners(),
-                values.text("auth-token"),
-                Duration.ofSeconds(values.countOrPreset("auth-token-ttl")),
+                authToken(),
+                Duration.ofSeconds(
+                        countOr("auth-token-ttl", (int) preset.authTokenTtl().toSeconds())),
                 bcryptCost(),
                 Math.max(1, Math.ceilDiv(election.toMillis() * 3 / 2, 1000)),
                 values.text("metrics").equals("extensive"));
@@ -134,6 +141,18 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
     private Duration progressInterval() {
         Duration interval = interval(graduated("watch-progress-notify-interval"));
         return interval.isZero() ? V3Settings.DEFAULT.progressNotifyInterval() : interval;
+    }
+
+    private String authToken() {
+        String text = values.text("auth-token");
+        try {
+            if (values.isGiven("auth-token")) {
+                var _ = TokenOptions.read(text);
+            }
+        } catch (IllegalArgumentException e) {
+            faults.accept("--auth-token is invalid: " + e.getMessage());
+        }
+        return text;
     }
 
     // etcd also continues with its default.

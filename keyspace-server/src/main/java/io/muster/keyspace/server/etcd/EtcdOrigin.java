@@ -97,8 +97,16 @@ public record EtcdOrigin(int version, Exposure exposure, String v3) {
         boolean isGone = DataDir.isOurs(dataDir) && (isBackup || !hasFiles);
         return v3.isEmpty() || isGone
                 ? Optional.empty()
-                : Optional.of(dataDir + " holds " + v3 + "; Muster does not migrate or serve v3 data, so keep etcd's"
+                : Optional.of(dataDir + " holds " + v3 + "; Muster does not import v3 data, so keep etcd's"
                         + " files in " + dataDir.resolve("member"));
+    }
+
+    /// Why the v3 API needs `--enable-v3=true`; empty when it does not.
+    public Optional<String> v3ClosedBecause() {
+        return v3.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the data directory comes from etcd " + versionText()
+                        + ", whose v3 keys and users Muster does not import");
     }
 
     /// Why a start on the directory needs `--enable-v2=true`; empty when it does not.

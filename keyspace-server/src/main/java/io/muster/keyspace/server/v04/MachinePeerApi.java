@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.admission.Audience;
 import io.muster.admission.Body;
 import io.muster.admission.Route;
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.api.Authenticator;
 import io.muster.keyspace.server.peer.ClusterView;
 import io.muster.keyspace.server.peer.PeerApi;
@@ -15,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -30,10 +32,11 @@ public final class MachinePeerApi implements PeerApi {
 
     /// @param changeable whether this member behaves like etcd 0.4, so that machines may change the cluster
     ///     here
-    public MachinePeerApi(ClusterView cluster, boolean changeable) {
+    /// @param v3Roots the administrators while v2 auth is disabled
+    public MachinePeerApi(ClusterView cluster, boolean changeable, Supplier<Access> v3Roots) {
         this.cluster = cluster;
         this.check = new MachineRequestCheck(changeable);
-        this.authenticator = Authenticator.of(cluster::access);
+        this.authenticator = Authenticator.of(cluster::access, v3Roots);
     }
 
     @Override

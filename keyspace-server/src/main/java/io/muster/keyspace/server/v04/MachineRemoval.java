@@ -5,6 +5,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.api.V3Roots;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import java.time.Duration;
@@ -21,10 +22,12 @@ public final class MachineRemoval {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Member member;
+    private final V3Roots v3Roots;
     private volatile boolean underWay;
 
     private MachineRemoval(Member member) {
         this.member = member;
+        this.v3Roots = new V3Roots(member);
     }
 
     /// Starts to check once a second whether this member leads and another one must be removed.
@@ -34,6 +37,10 @@ public final class MachineRemoval {
 
     private void look() {
         if (underWay || member.status().role() != MemberRole.LEADER) {
+            return;
+        }
+        // Any client can write the configuration's key, and only a root user may remove members.
+        if (!member.access().enabled() && v3Roots.get().enabled()) {
             return;
         }
         MachineConfig config = config();

@@ -6,6 +6,7 @@ import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Dispatcher;
+import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.server.v3.call.V3Settings;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -26,7 +27,7 @@ final class RunningServices {
     private final EventLoop ticks;
     private final V3Services services;
 
-    RunningServices(MemberView member, V3Settings settings, MeterRegistry meters) {
+    RunningServices(MemberView member, V3Settings settings, V3Policy policy, MeterRegistry meters) {
         // After the shutdown, a late read runs in its caller, so that its client gets a response.
         readers = new ThreadPoolExecutor(
                 READERS,
@@ -37,7 +38,8 @@ final class RunningServices {
                 Thread.ofPlatform().name("v3 reader ", 1).daemon().factory(),
                 (task, _) -> task.run());
         readers.allowCoreThreadTimeOut(true);
-        services = new V3Services(new V3Context(member, member.v3(), settings, Scheduler.SYSTEM, readers, meters));
+        services =
+                new V3Services(new V3Context(member, member.v3(), settings, Scheduler.SYSTEM, readers, meters), policy);
         ticks = Scheduler.SYSTEM.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);
         ticks.start();

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.v3;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.call.V3Dispatcher;
+import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.server.v3.call.V3Settings;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class V3Runtime implements AutoCloseable {
     private final MemberView member;
     private final V3Settings settings;
+    private final V3Policy policy;
     private final MeterRegistry meters;
 
     // Guarded by this.
@@ -18,6 +20,11 @@ public final class V3Runtime implements AutoCloseable {
     private boolean closed;
 
     public V3Runtime(MemberView member, V3Settings settings, MeterRegistry meters) {
+        this(member, settings, V3Policy.DEFAULT, meters);
+    }
+
+    public V3Runtime(MemberView member, V3Settings settings, V3Policy policy, MeterRegistry meters) {
+        this.policy = policy;
         this.member = member;
         this.settings = settings;
         this.meters = meters;
@@ -28,7 +35,7 @@ public final class V3Runtime implements AutoCloseable {
     /// The first call loads many classes, so it must not be made on a thread that serves other clients.
     public synchronized V3Dispatcher dispatcher() {
         if (running == null) {
-            running = new RunningServices(member, settings, meters);
+            running = new RunningServices(member, settings, policy, meters);
             if (closed) {
                 running.close();
             }

@@ -1,10 +1,11 @@
 package io.muster.keyspace.server.v3;
 
-import io.muster.grpc.log.Identity;
+import io.muster.keyspace.server.v3.auth.V3AuthService;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Dispatcher;
 import io.muster.keyspace.server.v3.call.V3Gate;
 import io.muster.keyspace.server.v3.call.V3Method;
+import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.server.v3.call.V3Service;
 import io.muster.keyspace.server.v3.cluster.V3ClusterService;
 import io.muster.keyspace.server.v3.kv.AutoCompactor;
@@ -16,10 +17,8 @@ import io.muster.keyspace.server.v3.recipes.KeyQueues;
 import io.muster.keyspace.server.v3.recipes.V3ElectionService;
 import io.muster.keyspace.server.v3.recipes.V3LockService;
 import io.muster.keyspace.server.v3.watch.V3WatchService;
-import io.muster.mvcc.api.Result;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /// All v3 services of one member.
 public final class V3Services {
@@ -27,8 +26,13 @@ public final class V3Services {
     private final V3Dispatcher dispatcher;
 
     public V3Services(V3Context context) {
-        V3Gate gate = (_, _) -> CompletableFuture.completedFuture(Result.of(Identity.getDefaultInstance()));
-        List<V3Service> all = new ArrayList<>();
+        this(context, V3Policy.DEFAULT);
+    }
+
+    V3Services(V3Context context, V3Policy policy) {
+        V3AuthService auth = new V3AuthService(context, policy);
+        V3Gate gate = auth.gate();
+        List<V3Service> all = new ArrayList<>(List.of(auth));
         V3KvService kv = new V3KvService(context);
         all.add(kv);
         all.add(new AutoCompactor(context));

@@ -157,8 +157,8 @@ class ConfigFileTest {
                 "name: *a                                           | the alias *a has no anchor",
                 "x: &x {<<: *x}                                     | the alias *x has no anchor",
                 "<<: [a]                                            | takes a mapping or a list of mappings",
-                "auth-token: simple,a                               | --auth-token is not supported",
-                "auth-token: jwt,a=b                                | --auth-token is not supported",
+                "auth-token: simple,a                               | --auth-token is invalid",
+                "auth-token: jwt,a=b                                | --auth-token is invalid",
                 "name: @a                                           | cannot start any token",
                 "ETCD_NAME=a                                        | key: value"
             })

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.TestNames;
@@ -297,7 +298,7 @@ class PeerLinksTest {
                 new PeerPort(
                         List.of(new PeerPort.Listen(address(member), null)),
                         null,
-                        cluster -> new MachinePeerApi(cluster, true),
+                        cluster -> new MachinePeerApi(cluster, true, () -> Access.NONE),
                         ClientLimits.DEFAULT.patience()),
                 roll,
                 Duration.ofSeconds(1));

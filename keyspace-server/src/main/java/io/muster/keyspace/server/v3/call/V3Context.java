@@ -5,6 +5,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.ResponseHeader;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.access.Role;
 import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.V3Log;
@@ -13,6 +15,7 @@ import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.auth.AuthState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -50,16 +53,34 @@ public record V3Context(
         return member.status().role() == MemberRole.LEADER;
     }
 
+    /// Why an identity that was admitted earlier does not meet a requirement at present; null if it does. No I/O.
+    public @Nullable V3Error check(Identity identity, Requires requires) {
+        AuthState auth = log.state().auth();
+        V3Error denied = checkV2(identity, auth);
+        return switch (requires) {
+            case NOTHING -> null;
+            case USER -> denied != null ? denied : auth.checkUser(identity);
+            case ROOT -> denied != null ? denied : auth.checkRoot(identity);
+        };
+    }
+
     /// Why an identity that was admitted earlier may not read a range at present; null if it may. No I/O.
     public @Nullable V3Error checkRead(Identity identity, KeyRange range) {
-        return log.state().auth().checkRead(identity, range);
+        AuthState auth = log.state().auth();
+        V3Error denied = checkV2(identity, auth);
+        return denied != null ? denied : auth.checkRead(identity, range);
     }
 
     /// Proposes a command. The response's header has only the revision.
     public <A extends Message> CompletableFuture<Result<A>> propose(
             V3Command.Builder command, Identity identity, Class<A> response) {
+        // The store does not know v2 auth, and a stream or a lock may have been admitted long ago.
+        V3Error denied = checkV2(identity, log.state().auth());
+        if (denied != null) {
+            return CompletableFuture.completedFuture(denied.result());
+        }
         if (identity.getSerializedSize() > 0) {
-            command.setIdentity(identity);
+            command.setIdentity(identity.getRoot() ? MEMBER : identity);
         }
         if (settings.quotaBytes() > 0) {
             command.setQuotaBytes(settings.quotaBytes()).setMemberId(member.id());
@@ -81,5 +102,26 @@ public record V3Context(
                             }
                         }),
                         readers);
+    }
+
+    // While only v2 auth is enabled, v2's root users are the only users of the v3 API.
+    private @Nullable V3Error checkV2(Identity identity, AuthState auth) {
+        boolean fromV2 = !identity.getV2PasswordHash().isEmpty();
+        if (auth.enabled()) {
+            return fromV2 ? V3Error.INVALID_TOKEN : null;
+        }
+        Access v2 = member.access();
+        if (!v2.enabled() || identity.equals(MEMBER)) {
+            return null;
+        }
+        if (!fromV2) {
+            return V3Error.USER_EMPTY;
+        }
+        return v2.user(identity.getUser())
+                        .filter(user -> user.roleNames().contains(Role.ROOT)
+                                && user.passwordHash().equals(identity.getV2PasswordHash()))
+                        .isPresent()
+                ? null
+                : V3Error.INVALID_TOKEN;
     }
 }

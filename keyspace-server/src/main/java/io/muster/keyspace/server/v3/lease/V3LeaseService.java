@@ -159,7 +159,7 @@ public final class V3LeaseService implements V3Service {
             }
             for (ByteString key :
                     request.getKeys() ? Leases.keys(view.tables(), lease.getId()) : List.<ByteString>of()) {
-                V3Error refusal = view.state().auth().checkRead(call.identity(), KeyRange.single(key));
+                V3Error refusal = context.checkRead(call.identity(), KeyRange.single(key));
                 refusal = refusal == null ? call.client().memory().grow(ITEM_BYTES + key.size()) : refusal;
                 if (refusal != null) {
                     return refusal.result();
@@ -183,6 +183,16 @@ public final class V3LeaseService implements V3Service {
         }
         List<StoredLease> leases = new ArrayList<>();
         Leases.forEachAfter(view.tables(), 0, leases::add);
+        // As in etcd 3.5, the list needs read access to the keys of all leases.
+        for (StoredLease lease :
+                context.check(call.identity(), Requires.ROOT) == null ? List.<StoredLease>of() : leases) {
+            for (ByteString key : Leases.keys(view.tables(), lease.getId())) {
+                refusal = context.checkRead(call.identity(), KeyRange.single(key));
+                if (refusal != null) {
+                    return refusal.result();
+                }
+            }
+        }
         leases.sort(Comparator.comparingLong(lease -> lease.getStampTime() + 1000 * Leases.span(lease)));
         var response = LeaseLeasesResponse.newBuilder()
                 .setHeader(context.header(view.state().revision()));
