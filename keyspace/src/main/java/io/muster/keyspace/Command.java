@@ -28,7 +28,8 @@ public sealed interface Command
                 Command.Adopt,
                 Command.BumpIndex,
                 Command.SetVersions,
-                Command.SetHistory {
+                Command.SetHistory,
+                Command.V3 {
     /// The cluster version that a member must support to apply this command.
     default int clusterVersion() {
         return ClusterRecord.FIRST_VERSION;
@@ -142,6 +143,15 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return 2;
+        }
+    }
+
+    /// A command of the v3 API, which has its own store. It changes nothing in this one.
+    @SuppressWarnings("ArrayRecordComponent") // never compared, and a copy would slow every write
+    record V3(byte[] encoded) implements Command {
+        @Override
+        public int clusterVersion() {
+            return 3;
         }
     }
 

@@ -74,6 +74,30 @@ public final class MvccStore {
         }
     }
 
+    /// Skips to a revision and compacts the history before it, so that clients notice a restore. Does nothing if the
+    /// store has reached that revision.
+    public void continueAt(long revision) {
+        if (revision <= state.revision()) {
+            return;
+        }
+        StoredState after = beginEntry();
+        try {
+            undo.rollBack(0);
+            var skipped = new StoredState(
+                    after.appliedIndex(),
+                    after.totals().continuedAt(revision),
+                    after.leaseBytes(),
+                    after.alarms(),
+                    after.auth());
+            tables.write(List.of(skipped.row()));
+            after = skipped;
+        } finally {
+            if (undo.parts() == 0) {
+                endEntry(after);
+            }
+        }
+    }
+
     /// Deletes a bounded part of the compacted history. No read, hash or quota decision depends on its progress.
     ///
     /// @return whether more is left

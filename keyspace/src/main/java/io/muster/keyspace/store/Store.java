@@ -206,6 +206,7 @@ public final class Store {
             case Command.ChangeMembers change -> changeMembers(change);
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
+            case Command.V3 _ -> done();
             case Command.BumpIndex _ -> bumpIndex();
             case Command.SetVersions set -> settle(cluster.withSupported(set.supported()));
             case Command.SetHistory set ->

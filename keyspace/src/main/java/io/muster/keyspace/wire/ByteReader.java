@@ -3,6 +3,7 @@ package io.muster.keyspace.wire;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,15 @@ final class ByteReader {
         String text = Utf8.decode(bytes, at, size);
         at += size;
         return text;
+    }
+
+    byte[] bytes() {
+        int size = size();
+        if (size > end - at) {
+            gather(size);
+        }
+        at += size;
+        return Arrays.copyOfRange(bytes, at - size, at);
     }
 
     /// Makes [#value] return empty strings.

@@ -71,7 +71,10 @@ final class ByteWriter {
     }
 
     ByteWriter string(String text) {
-        byte[] encoded = Utf8.encode(text);
+        return bytes(Utf8.encode(text));
+    }
+
+    ByteWriter bytes(byte[] encoded) {
         number(encoded.length);
         room(encoded.length);
         System.arraycopy(encoded, 0, bytes, size, encoded.length);

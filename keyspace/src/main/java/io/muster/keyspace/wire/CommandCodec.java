@@ -26,6 +26,7 @@ final class CommandCodec {
     private static final int SET_VERSIONS = 15;
     private static final int SET_HISTORY = 16;
     private static final int BUMP_INDEX = 17;
+    private static final int V3 = 18;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -66,6 +67,7 @@ final class CommandCodec {
                 MemberCodec.writeAll(out.octet(ADOPT), c.members());
                 AccessCodec.write(out, c.access());
             }
+            case Command.V3 c -> out.octet(V3).bytes(c.encoded());
             case Command.BumpIndex _ -> out.octet(BUMP_INDEX);
             case Command.SetVersions c -> ClusterCodec.writeVersions(out.octet(SET_VERSIONS), c.supported());
             case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
@@ -93,6 +95,7 @@ final class CommandCodec {
             case SET_CLOCK -> new Command.SetClock(time(in));
             case AS_OF -> new Command.AsOf(in.instant(), dated(in));
             case ADOPT -> new Command.Adopt(MemberCodec.readAll(in), AccessCodec.read(in));
+            case V3 -> new Command.V3(in.bytes());
             case BUMP_INDEX -> new Command.BumpIndex();
             case SET_VERSIONS -> new Command.SetVersions(ClusterCodec.readVersions(in));
             case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());

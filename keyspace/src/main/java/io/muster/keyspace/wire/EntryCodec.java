@@ -22,6 +22,11 @@ public final class EntryCodec {
 
     private static final int CLUSTER_2_WITH_CLOCK = 5;
 
+    /// The same for cluster version 3.
+    private static final int CLUSTER_3 = 6;
+
+    private static final int CLUSTER_3_WITH_CLOCK = 7;
+
     private EntryCodec() {}
 
     public static byte[] encodeBatch(List<Command> commands) {
@@ -45,7 +50,7 @@ public final class EntryCodec {
     /// @throws MalformedBytesException when the bytes are not a batch
     public static List<Command> decodeBatch(byte[] bytes, int start) {
         var in = new ByteReader("batch of commands", bytes, start);
-        in.version(VERSION, CLUSTER_2_WITH_CLOCK);
+        in.version(VERSION, CLUSTER_3_WITH_CLOCK);
         List<Command> commands = List.copyOf(in.list(CommandCodec::read));
         in.end();
         return commands;
@@ -53,22 +58,23 @@ public final class EntryCodec {
 
     /// Whether a batch with this first byte contains a [Command.SetClock].
     public static boolean setsClock(byte first) {
-        return first == WITH_CLOCK || first == CLUSTER_2_WITH_CLOCK;
+        return first == WITH_CLOCK || first == CLUSTER_2_WITH_CLOCK || first == CLUSTER_3_WITH_CLOCK;
     }
 
     private static int version(List<Command> commands) {
         boolean clock = false;
-        boolean raised = false;
+        int needed = ClusterRecord.FIRST_VERSION;
         for (Command command : commands) {
             if (command instanceof Command.AsOf || command instanceof Command.Adopt) {
                 return TAKEN_OVER;
             }
             clock |= command instanceof Command.SetClock;
-            raised |= command.clusterVersion() > ClusterRecord.FIRST_VERSION;
+            needed = Math.max(needed, command.clusterVersion());
         }
-        if (raised) {
-            return clock ? CLUSTER_2_WITH_CLOCK : CLUSTER_2;
-        }
-        return clock ? WITH_CLOCK : VERSION;
+        return switch (needed) {
+            case ClusterRecord.FIRST_VERSION -> clock ? WITH_CLOCK : VERSION;
+            case 2 -> clock ? CLUSTER_2_WITH_CLOCK : CLUSTER_2;
+            default -> clock ? CLUSTER_3_WITH_CLOCK : CLUSTER_3;
+        };
     }
 }

@@ -56,6 +56,11 @@ public record Totals(
                 (digest + checksum) * DIGEST_MULTIPLIER);
     }
 
+    /// The same keys at a later revision, with all history compacted.
+    public Totals continuedAt(long later) {
+        return new Totals(later, later, keys, liveBytes, historyBytes, historyBytes, digest);
+    }
+
     Totals compacted(long at, long bytes) {
         return new Totals(revision, at, keys, liveBytes, historyBytes, bytes, digest);
     }

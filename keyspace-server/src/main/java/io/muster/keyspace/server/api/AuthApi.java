@@ -9,6 +9,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.AccessVerdict;
@@ -187,7 +188,8 @@ final class AuthApi {
         switch (outcome) {
             case AccessOutcome decided -> answer(context, decided.verdict());
             case Failure failure -> AdminChange.refuse(context, failure);
-            case Event _, MembershipOutcome _ -> throw new IllegalStateException("no answer about access: " + outcome);
+            case Event _, MembershipOutcome _, V3Outcome _ ->
+                throw new IllegalStateException("no answer about access: " + outcome);
         }
     }
 

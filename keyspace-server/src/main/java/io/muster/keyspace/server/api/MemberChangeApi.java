@@ -6,6 +6,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
@@ -71,7 +72,8 @@ final class MemberChangeApi {
             case MembershipOutcome decided when decided.verdict() == MemberVerdict.DONE -> done.run();
             case MembershipOutcome decided -> refuse(context, change, id, decided.verdict());
             case Failure failure -> AdminChange.refuse(context, failure);
-            case Event _, AccessOutcome _ -> throw new IllegalStateException("no answer about members: " + outcome);
+            case Event _, AccessOutcome _, V3Outcome _ ->
+                throw new IllegalStateException("no answer about members: " + outcome);
         }
     }
 

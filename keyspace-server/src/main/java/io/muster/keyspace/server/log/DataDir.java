@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// member/wal-dir    the directory of the log, if it is kept elsewhere
 /// member/wal/       the write-ahead log, unless it is kept elsewhere
 /// member/snap/      snapshots of the keyspace
+/// member/v3/        the v3 store, once it is used
 /// ```
 ///
 /// In a directory that another etcd has written, all of this is in the folder `muster` ([TakenOverDir]).

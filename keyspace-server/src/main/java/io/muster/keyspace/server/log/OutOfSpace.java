@@ -16,6 +16,11 @@ public final class OutOfSpace extends IOException {
         super(file + " does not fit: it takes " + needed + " bytes, and " + usable + " are free");
     }
 
+    /// @param cause the fault of a write that changed nothing
+    public OutOfSpace(RuntimeException cause) {
+        super(cause.getMessage(), cause);
+    }
+
     /// Converts an exception from writing a new file, if its cause is a full disk. The system's message
     /// depends on the operator's language.
     ///

@@ -2,12 +2,14 @@ package io.muster.keyspace.server.log;
 
 import io.muster.keyspace.server.log.Disk.OpenFile;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.wire.V3Header;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Optional;
 
 /// A durable snapshot of the state after the entries up to its index.
 ///
@@ -22,9 +24,18 @@ public final class Snapshot {
     private final int payloadStart;
     private final long payloadLength;
     private final BlockChecksums sums;
+    private final Optional<V3Header> v3;
 
     /// @param sums the checksums of the payload when it was written, or when it was checked
-    Snapshot(SnapshotMeta meta, Disk disk, Path path, int payloadStart, long payloadLength, BlockChecksums sums) {
+    Snapshot(
+            SnapshotMeta meta,
+            Disk disk,
+            Path path,
+            int payloadStart,
+            long payloadLength,
+            BlockChecksums sums,
+            Optional<V3Header> v3) {
+        this.v3 = v3;
         this.meta = meta;
         this.disk = disk;
         this.path = path;
@@ -45,6 +56,21 @@ public final class Snapshot {
     /// The size of the state in bytes.
     public long length() {
         return payloadLength;
+    }
+
+    /// What the state says of the v3 store; empty when that is not in use.
+    public Optional<V3Header> v3() {
+        return v3;
+    }
+
+    /// Whether this is the whole state, which another member can load. Otherwise the v3 store is outside of it.
+    public boolean isWhole() {
+        return v3.map(header -> header.copy() != null).orElse(true);
+    }
+
+    /// The size of the part of the state that a member keeps on the heap.
+    public long v2Bytes() {
+        return v3.map(header -> header.v2Bytes(payloadLength)).orElse(payloadLength);
     }
 
     /// The CRC32C of the state.
@@ -147,7 +173,7 @@ public final class Snapshot {
             if (trailer.getInt(0) != sums.whole()) {
                 throw new Damaged("is damaged after offset " + start);
             }
-            return new Snapshot(header.meta(), disk, path, start, length, sums);
+            return new Snapshot(header.meta(), disk, path, start, length, sums, readV3(file, start, length));
         }
     }
 
@@ -158,6 +184,12 @@ public final class Snapshot {
         Damaged(String message) {
             super(message);
         }
+    }
+
+    static Optional<V3Header> readV3(OpenFile file, int start, long length) throws IOException {
+        byte[] beginning = new byte[(int) Math.min(V3Header.LENGTH, length)];
+        file.read(ByteBuffer.wrap(beginning), start);
+        return V3Header.decode(beginning);
     }
 
     /// Reads a payload to compute its checksums.

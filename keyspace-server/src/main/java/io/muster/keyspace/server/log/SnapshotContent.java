@@ -8,4 +8,26 @@ import java.io.OutputStream;
 public interface SnapshotContent {
     /// Writes all bytes and leaves the stream open.
     void writeTo(OutputStream out) throws IOException;
+
+    /// Runs a task, on any thread, once the state can be written.
+    default void whenReady(Runnable task) {
+        task.run();
+    }
+
+    /// Roughly the size of the v3 store among the bytes; 0 without one. Call once it is ready.
+    default long v3Bytes() {
+        return 0;
+    }
+
+    /// Frees what the state holds. It cannot be written afterwards.
+    default void release() {}
+
+    /// The state cannot be written, because its member has replaced or closed the v3 store.
+    final class Outdated extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public Outdated(Throwable cause) {
+            super("the v3 store was replaced or closed", cause);
+        }
+    }
 }

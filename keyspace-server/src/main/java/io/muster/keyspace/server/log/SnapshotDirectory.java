@@ -102,11 +102,12 @@ public final class SnapshotDirectory {
         }
     }
 
-    /// Makes a snapshot durable. A snapshot that is no newer than the newest one is discarded.
+    /// Makes a snapshot durable. One that is no newer than the newest is discarded, unless only it can be whole.
     Snapshot add(SnapshotDraft draft) throws IOException {
         SnapshotMeta meta = draft.meta();
         synchronized (naming) {
-            Optional<Snapshot> newer = newest().filter(newest -> newest.meta().index() >= meta.index());
+            Optional<Snapshot> newer = newest().filter(newest -> newest.meta().index() > meta.index()
+                    || (newest.meta().index() == meta.index() && newest.isWhole()));
             if (newer.isPresent()) {
                 draft.discard();
                 return newer.get();
@@ -116,6 +117,7 @@ public final class SnapshotDirectory {
             disk.rename(draft.path(), path);
             disk.forceDirectory(directory);
             synchronized (this) {
+                kept.removeIf(replaced -> replaced.path().equals(path));
                 kept.add(saved);
             }
             deletePartialThrough(meta.index());

@@ -1,11 +1,13 @@
 package io.muster.keyspace.server.log;
 
 import io.muster.keyspace.server.log.Disk.OpenFile;
+import io.muster.keyspace.wire.V3Header;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /// A snapshot that is being written. Its state arrives through this stream piece by piece, so it need not be
 /// in memory as a whole. It counts only after [SnapshotDirectory#add]. For one thread at a time.
@@ -108,7 +110,9 @@ public final class SnapshotDraft extends OutputStream {
     /// @param named the path of the file after it is renamed
     Snapshot finish(Path named, long clusterId) throws IOException {
         writePiece();
+        Optional<V3Header> v3;
         try {
+            v3 = Snapshot.readV3(file, start, length);
             file.write(ByteBuffer.allocate(4).putInt(sums.whole()).flip(), start + length);
             file.write(new SnapshotHeader(meta, length).encode(clusterId), 0);
             file.force();
@@ -117,7 +121,7 @@ public final class SnapshotDraft extends OutputStream {
             throw OutOfSpace.orOther(e, disk, path, 0);
         }
         closeFile();
-        return new Snapshot(meta, disk, named, start, length, sums);
+        return new Snapshot(meta, disk, named, start, length, sums, v3);
     }
 
     /// Deletes the unfinished file.

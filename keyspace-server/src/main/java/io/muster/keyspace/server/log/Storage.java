@@ -3,6 +3,7 @@ package io.muster.keyspace.server.log;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -177,6 +178,11 @@ public final class Storage implements AutoCloseable {
         recovered = new Recovered(all.votes(), all.snapshot(), List.of(), all.committed(), all.lacking());
     }
 
+    /// The directory of the v3 store. It does not exist before v3 is used.
+    public Path v3() {
+        return files.snap().resolveSibling("v3");
+    }
+
     public WriteAheadLog log() {
         return log;
     }
@@ -195,6 +201,9 @@ public final class Storage implements AutoCloseable {
             return save(draft);
         } catch (OutOfSpace e) {
             unsavedBytes = Math.max(unsavedBytes, draft.length());
+            draft.discard();
+            throw e;
+        } catch (SnapshotContent.Outdated e) {
             draft.discard();
             throw e;
         }
@@ -256,7 +265,7 @@ public final class Storage implements AutoCloseable {
 
     /// The free bytes that the next segment and the next snapshot need.
     public long wantedBytes() {
-        long snapshot = snapshots.newest().map(Snapshot::length).orElse(0L);
+        long snapshot = snapshots.newest().map(Snapshot::v2Bytes).orElse(0L);
         return log.nextSegmentBytes() + Math.max(snapshot, unsavedBytes) + SPARE_BYTES;
     }
 

@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
@@ -21,13 +23,16 @@ import org.slf4j.LoggerFactory;
 /// A member's checks of its data, and their combined result.
 final class DataChecks implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DataChecks.class);
+    private static final byte V3_FORMAT = 96;
 
     private final CheckSettings settings;
-    private final ReplicatedKeyspace keyspace;
+    private final ReplicatedState state;
+    private final DigestLog v3Digests;
     private final MicroRaftEngine engine;
     private final Supplier<Set<Long>> otherHistory;
     private final Scheduler scheduler;
     private final DivergenceCheck comparison;
+    private final DivergenceCheck v3Comparison;
     private final MemoryScan scan;
 
     /// @param otherHistory the members that were last seen with another history
@@ -35,25 +40,30 @@ final class DataChecks implements MeterBinder, AutoCloseable {
             CheckSettings settings,
             Store store,
             ReplicatedKeyspace keyspace,
+            ReplicatedState state,
+            DigestLog v3Digests,
             MicroRaftEngine engine,
             Storage storage,
             Outbox outbox,
             Supplier<Set<Long>> otherHistory,
             Scheduler scheduler) {
         this.settings = settings;
-        this.keyspace = keyspace;
+        this.state = state;
+        this.v3Digests = v3Digests;
         this.engine = engine;
         this.otherHistory = otherHistory;
         this.scheduler = scheduler;
-        this.comparison = new DivergenceCheck(
+        BiFunction<Byte, DigestLog, DivergenceCheck> check = (format, digests) -> new DivergenceCheck(
                 storage.identity().memberId(),
-                StoreDigest.FORMAT,
-                keyspace.digests(),
+                format,
+                digests,
                 settings.comparePause(),
                 engine::group,
                 outbox,
                 scheduler::nanoTime,
                 reason -> engine.halt(storage.condemn(reason)));
+        this.comparison = check.apply(StoreDigest.FORMAT, state.digests());
+        this.v3Comparison = check.apply(V3_FORMAT, v3Digests);
         this.scan = new MemoryScan(store::root, keyspace::isEmptied, settings.scanPause(), scheduler, engine::halt);
     }
 
@@ -62,31 +72,37 @@ final class DataChecks implements MeterBinder, AutoCloseable {
     /// @param limit how long to wait for other members, which may all be down
     void start(Duration limit) {
         scan.start();
-        if (!settings.atStart() || engine.status().index() == 0 || scheduler.await(comparison.confirmed(), limit)) {
+        CompletableFuture<Void> confirmed = v3Digests.lastIndex() == 0
+                ? comparison.confirmed()
+                : CompletableFuture.allOf(comparison.confirmed(), v3Comparison.confirmed());
+        if (!settings.atStart() || engine.status().index() == 0 || scheduler.await(confirmed, limit)) {
             return;
         }
         // A member that was contradicted at the last moment must stop before it serves.
-        if (!comparison.isInDoubt()
-                || !scheduler.await(comparison.confirmed(), DivergenceCheck.STOP_DELAY.multipliedBy(2))) {
+        if (!isInDoubt() || !scheduler.await(confirmed, DivergenceCheck.STOP_DELAY.multipliedBy(2))) {
             LOG.warn("no quorum has confirmed this member's data yet; the check continues in the background");
         }
     }
 
     /// Call often, on the engine's thread.
     void tick() {
-        keyspace.recordDigest(engine.status().index());
+        state.recordDigest(engine.status().index());
         comparison.tick();
+        v3Comparison.tick();
     }
 
     /// See [DivergenceCheck#received].
     void received(long from, ByteBuffer frame) {
+        v3Comparison.received(from, frame.duplicate());
         comparison.received(from, frame);
     }
 
     Divergence divergence() {
         Set<Long> strangers = new HashSet<>(otherHistory.get());
         strangers.retainAll(engine.group().members());
-        return new Divergence(comparison.differing(), strangers, comparison.isInDoubt());
+        Set<Long> differing = comparison.differing();
+        differing.addAll(v3Comparison.differing());
+        return new Divergence(differing, strangers, isInDoubt());
     }
 
     @Override
@@ -102,6 +118,10 @@ final class DataChecks implements MeterBinder, AutoCloseable {
     @Override
     public void close() {
         scan.close();
+    }
+
+    private boolean isInDoubt() {
+        return comparison.isInDoubt() || v3Comparison.isInDoubt();
     }
 
     private void count(String reason, ToIntFunction<Divergence> members, MeterRegistry meters) {

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// entry announces its own digest for that entry, as soon as it has applied it. A member stops when a quorum of voters
 /// agrees on another digest. Learners do not count, because their data is a copy of one leader's.
 ///
-/// A second store needs its own [DigestLog], format number and instance of this class. May be used from any thread.
+/// Each store has its own [DigestLog], format number and instance of this class. May be used from any thread.
 final class DivergenceCheck {
     private static final Logger LOG = LoggerFactory.getLogger(DivergenceCheck.class);
 

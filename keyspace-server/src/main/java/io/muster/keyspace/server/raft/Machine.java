@@ -15,6 +15,7 @@ import io.muster.keyspace.server.raft.engine.EngineSizes;
 /// @param scheduler its time and its threads
 /// @param files opens the member's data directory
 /// @param disk holds log and snapshots
+/// @param v3Disk holds the v3 store
 /// @param heap holds the keyspace
 /// @param network connects it to the other members
 /// @param halt ends the process after a fault that makes it unsafe to continue
@@ -22,6 +23,7 @@ public record Machine(
         Scheduler scheduler,
         MemberFiles.Opener files,
         Disk disk,
+        V3Disk v3Disk,
         SegmentSizes segments,
         EngineSizes sizes,
         Heap heap,
@@ -31,6 +33,7 @@ public record Machine(
             Scheduler.SYSTEM,
             DataDir::open,
             new FileDisk(),
+            V3Disk.ROCKSDB,
             SegmentSizes.DEFAULT,
             EngineSizes.ofProcess(),
             Heap.ofProcess(),
@@ -43,6 +46,7 @@ public record Machine(
                 REAL.scheduler,
                 REAL.files,
                 REAL.disk,
+                REAL.v3Disk,
                 REAL.segments,
                 REAL.sizes,
                 REAL.heap,

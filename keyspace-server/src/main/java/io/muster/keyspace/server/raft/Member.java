@@ -63,12 +63,12 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public V3Log v3() {
-        throw new UnsupportedOperationException();
+        return parts.v3.log();
     }
 
     @Override
     public CompletableFuture<Void> v3InUse() {
-        return new CompletableFuture<>();
+        return parts.v3.inUse();
     }
 
     @Override
@@ -148,7 +148,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<SnapshotContent> state() {
-        return parts.keyspace.askForState();
+        return parts.state.askForState();
     }
 
     @Override

@@ -30,12 +30,14 @@ final class MemberParts {
 
     final Membership membership;
     private final RaftSettings settings;
-    private final Storage storage;
+    final Storage storage;
     final Store store;
     final MemberLinks links;
     private final Scheduler scheduler;
     final AppendMeter appends;
     final ReplicatedKeyspace keyspace;
+    final ReplicatedState state;
+    final V3Replica v3;
     final MicroRaftEngine engine;
     final ClientKeyspace clients;
     private final DiskSpaceWatch space;
@@ -69,9 +71,10 @@ final class MemberParts {
         long patience = Duration.ofSeconds(5).plus(election).plus(election).toNanos();
         LogClock clock = new LogClock(settings.clock(), scheduler::nanoTime);
         this.keyspace = new ReplicatedKeyspace(self, store, clock, links, patience, election.toNanos(), scheduler);
+        this.state = new ReplicatedState(self, store, clock, keyspace);
         EngineSettings engineSettings =
                 new EngineSettings(this.settings.heartbeat(), election, this.settings.snapshotCount(), machine.sizes());
-        this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, keyspace, scheduler, machine.halt());
+        this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, state, scheduler, machine.halt());
         this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
         this.space = new DiskSpaceWatch(
                 self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
@@ -86,11 +89,31 @@ final class MemberParts {
         keyspace.servedBy(engine, space, memory);
         this.history = new OwnHistory(storage, store, engine);
         this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
-        keyspace.belongsTo(history);
+        this.v3 = new V3Replica(new V3Replica.Setup(
+                machine,
+                storage,
+                engine,
+                store,
+                keyspace,
+                patience,
+                this.settings.maxClusterVersion() < V3Log.CLUSTER_VERSION ? 0 : 2 * election.toNanos(),
+                () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
+                new DigestLog(),
+                new CompletableFuture<>()));
+        state.connect(history, v3);
         this.checks = new DataChecks(
-                this.settings.checks(), store, keyspace, engine, storage, links, histories::strangers, scheduler);
+                this.settings.checks(),
+                store,
+                keyspace,
+                state,
+                v3.digests(),
+                engine,
+                storage,
+                links,
+                histories::strangers,
+                scheduler);
         if (settings.written() != null) {
-            keyspace.knows(settings.written().takeFor(storage));
+            state.knows(settings.written().takeFor(storage));
         }
         new RaftMeters(self, engine, keyspace).bindTo(meters);
         ProcessMeters.gauge(
@@ -121,21 +144,31 @@ final class MemberParts {
         this.learners = new LearnerSync(engine, links, store, keyspace, election, patience, scheduler);
         this.reconfiguration = new Reconfiguration(
                 self, engine, store::members, known::members, links::isConnected, known::thisMemberIsGone);
-        links.open(
-                machine.network(),
-                new PeerSettings(membership.clusterId(), self, settings.peerPort(), known, election),
-                new HistoryGate(
-                        history,
-                        histories,
-                        engine,
-                        store,
-                        new MemberFrames(engine, keyspace, checks, space, memory, learners)::receive),
-                meters);
+        try {
+            v3.recover();
+            links.open(
+                    machine.network(),
+                    new PeerSettings(membership.clusterId(), self, settings.peerPort(), known, election),
+                    new HistoryGate(
+                            history,
+                            histories,
+                            engine,
+                            store,
+                            new MemberFrames(engine, keyspace, checks, space, memory, learners)::receive),
+                    meters);
+        } catch (RuntimeException e) {
+            v3.close();
+            throw e;
+        }
         CompletableFuture<Void> started = engine.start();
         while (!scheduler.await(started, election)) {
             reportRecovery();
         }
+        if (started.isCompletedExceptionally()) {
+            v3.close();
+        }
         started.join();
+        engine.execute(v3::started);
         engine.repeat(this::tick, TICK);
         space.start();
         memory.start();
@@ -203,6 +236,8 @@ final class MemberParts {
         space.close();
         memory.close();
         checks.close();
+        // First, so that the engine does not wait for a copy of the v3 store.
+        v3.close();
         engine.close();
         keyspace.close();
         groupChanges.close();
@@ -241,7 +276,9 @@ final class MemberParts {
 
     private void tick() {
         histories.tick();
+        state.tick();
         keyspace.tick();
+        v3.tick();
         versionGuard.tick();
         versions.tick();
         publisher.tick();

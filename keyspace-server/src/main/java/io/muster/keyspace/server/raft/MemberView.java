@@ -94,8 +94,8 @@ public interface MemberView {
     /// Users, roles and whether access control is on, as far as this member knows.
     Access access();
 
-    /// The keyspace as this member has it a moment from now; completes on the engine's thread, which must not be
-    /// held.
+    /// The keyspace as this member has it a moment from now; completes on a thread that must not be
+    /// held. It includes the v3 store, so call [SnapshotContent#release] afterwards.
     CompletableFuture<SnapshotContent> state();
 
     /// How often each operation was asked of this member's copy of the tree.

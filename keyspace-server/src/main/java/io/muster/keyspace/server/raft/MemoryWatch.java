@@ -279,6 +279,7 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
                     Command.BumpIndex _,
                     Command.SetVersions _,
                     Command.SetHistory _,
+                    Command.V3 _,
                     Command.Adopt _ -> false;
         };
     }

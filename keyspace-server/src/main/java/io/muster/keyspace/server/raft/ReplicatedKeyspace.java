@@ -9,7 +9,6 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.raft.engine.FrameKind;
@@ -18,29 +17,19 @@ import io.muster.keyspace.server.raft.engine.Operation;
 import io.muster.keyspace.server.raft.engine.Outbox;
 import io.muster.keyspace.server.raft.engine.RaftEngine;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
-import io.muster.keyspace.server.raft.engine.Replica;
-import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
-import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.EntryCodec;
-import io.muster.keyspace.wire.StoreDigest;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.time.Instant;
 import java.util.List;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// One member's replica of the keyspace. It forwards clients' requests to the leader and applies the
-/// committed log entries.
-final class ReplicatedKeyspace implements Keyspace, Replica {
+/// One member's replica of the keyspace. It forwards clients' requests to the leader, and completes them
+/// once [ReplicatedState] has applied their entries.
+final class ReplicatedKeyspace implements Keyspace {
     private final long self;
     private final Store store;
     private final LogClock clock;
@@ -50,18 +39,12 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
     private final ReadQueue reads;
     private @Nullable RaftEngine engine;
     private long leaderId;
-    private final Queue<CompletableFuture<SnapshotContent>> askedForState = new ConcurrentLinkedQueue<>();
     private final LongAdder leaderChanges = new LongAdder();
     private @Nullable DiskSpaceWatch space;
     private @Nullable MemoryWatch memory;
 
     // Odd while a large snapshot is replacing the keyspace.
     private final AtomicInteger departures = new AtomicInteger();
-    private final StoreDigest digest;
-    private final DigestLog digests = new DigestLog();
-    private @Nullable OwnHistory history;
-    private @Nullable StoreImage known;
-    private long savedWeight;
 
     /// @param patienceNanos how long a client's request waits for the group
     /// @param electionNanos how long the group takes to elect a new leader
@@ -75,7 +58,6 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
             Scheduler scheduler) {
         this.self = self;
         this.store = store;
-        this.digest = new StoreDigest(store);
         this.clock = clock;
         this.outbox = outbox;
         this.writes = new WriteQueue(new BatchCourier(), patienceNanos, electionNanos, scheduler);
@@ -88,16 +70,6 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         engine = raft;
         space = spaceWatch;
         memory = memoryWatch;
-    }
-
-    /// Shows each batch to the history before it is applied.
-    void belongsTo(OwnHistory own) {
-        history = own;
-    }
-
-    /// Makes the next call of [#load] use this state, which is that of the snapshot, instead of reading it.
-    void knows(@Nullable StoreImage state) {
-        known = state;
     }
 
     /// A command about keys has an outcome about keys, so the cast is safe.
@@ -120,6 +92,16 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
             return CompletableFuture.completedFuture(refusal);
         }
         return commands.submit(command);
+    }
+
+    /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
+    /// short, because the store gets smaller only by deletes and compaction.
+    CompletableFuture<CommandOutcome> propose(Command.V3 command, boolean adds) {
+        Failure refusal = adds ? refusal() : null;
+        if (adds && refusal == null && memory != null) {
+            refusal = memory.refusal();
+        }
+        return refusal == null ? commands.submit(command) : CompletableFuture.completedFuture(refusal);
     }
 
     @Override
@@ -152,26 +134,10 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         return store.index();
     }
 
-    @Override
-    public Instant stamp(BooleanSupplier clockBeingSet) {
-        return clock.stamp(clockBeingSet);
-    }
-
-    @Override
-    public void apply(Operation.Batch batch, long raftIndex) {
-        if (history != null) {
-            history.applying(batch, raftIndex);
-        }
-        List<Command> commands = batch.takeCommands();
-        List<CommandOutcome> outcomes = store.apply(new Entry(batch.time(), commands));
-        recordDigest(raftIndex);
+    /// Completes the requests that wait for an entry. For the engine's thread.
+    void applied(Operation.Batch batch, long raftIndex, List<CommandOutcome> outcomes) {
         if (memory != null) {
             memory.applied(batch.encoded().length);
-        }
-        if (commands.stream().anyMatch(Command.SetClock.class::isInstance)) {
-            clock.set(store.logTime());
-        } else {
-            clock.moved(store.logTime());
         }
         if (batch.origin() == self) {
             writes.applied(batch.number(), outcomes);
@@ -179,8 +145,8 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         reads.applied(raftIndex);
     }
 
-    @Override
-    public void groupChanged() {
+    /// Call when the leader may have changed, or the applied index has advanced without a batch.
+    void groupChanged() {
         RaftStatus status = engine().status();
         if (status.leaderId() != leaderId) {
             leaderId = status.leaderId();
@@ -191,65 +157,11 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
         reads.leaderChanged();
     }
 
-    @Override
-    public SnapshotContent snapshot(long raftIndex) {
-        StoreImage image = store.image();
-        savedWeight = image.root().weight();
-        return out -> StoreBytes.write(image, out);
-    }
-
-    @Override
-    public long freedBytes() {
-        return isEmptied() ? 0 : savedWeight - store.root().weight();
-    }
-
-    /// Records the store's digest as that after the last applied entry. For the engine's thread.
-    void recordDigest(long raftIndex) {
-        if (!isEmptied()) {
-            digests.record(raftIndex, digest.compute());
-        }
-    }
-
-    DigestLog digests() {
-        return digests;
-    }
-
-    /// The state at the next tick. May be called from any thread; the future completes on the engine's
-    /// thread.
-    CompletableFuture<SnapshotContent> askForState() {
-        var state = new CompletableFuture<SnapshotContent>();
-        askedForState.add(state);
-        return state;
-    }
-
-    @Override
-    public int clusterVersion() {
-        return store.cluster().version();
-    }
-
-    @Override
-    public void makeRoom(long length) {
-        // The heap need not have room for both the old and the new keyspace.
-        if (length > Runtime.getRuntime().maxMemory() / 4) {
+    /// For the engine's thread.
+    void setEmptied(boolean emptied) {
+        if (emptied != isEmptied()) {
             departures.incrementAndGet();
-            store.letGo();
         }
-    }
-
-    @Override
-    public Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException {
-        StoreImage image = known == null ? StoreBytes.read(snapshot, length) : known;
-        known = null;
-        return () -> {
-            store.restore(image);
-            savedWeight = image.root().weight();
-            if (isEmptied()) {
-                departures.incrementAndGet();
-            }
-            clock.set(store.logTime());
-            digests.clear();
-            recordDigest(raftIndex);
-        };
     }
 
     /// Whether the keys are dropped, to make room for those of a large snapshot.
@@ -277,10 +189,6 @@ final class ReplicatedKeyspace implements Keyspace, Replica {
 
     /// Fails or repeats requests that have waited too long. Call often.
     void tick() {
-        while (!askedForState.isEmpty() && !isEmptied()) {
-            StoreImage image = store.image();
-            askedForState.remove().complete(out -> StoreBytes.write(image, out));
-        }
         writes.tick();
         reads.tick();
     }

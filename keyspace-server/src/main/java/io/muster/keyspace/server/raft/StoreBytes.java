@@ -2,14 +2,20 @@ package io.muster.keyspace.server.raft;
 
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotCodec;
+import io.muster.keyspace.wire.V3Header;
+import io.muster.keyspace.wire.V3Mark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 
 /// The conversion of a store to and from the bytes of a file. The codec itself knows no streams.
 final class StoreBytes {
     private StoreBytes() {}
+
+    /// The part of a state that a member keeps on the heap.
+    record Loaded(StoreImage image, V3Mark mark) {}
 
     /// Writes a whole store.
     static void write(StoreImage image, OutputStream to) throws IOException {
@@ -26,8 +32,28 @@ final class StoreBytes {
         }
     }
 
+    /// The number of bytes that [#write] writes.
+    static long length(StoreImage image) {
+        long[] length = new long[1];
+        SnapshotCodec.encode(image, (_, _, count) -> length[0] += count);
+        return length[0];
+    }
+
+    /// Reads a state, with or without a [V3Header].
+    ///
     /// @param length the length of the stream in bytes
-    static StoreImage read(InputStream from, long length) throws IOException {
+    static Loaded read(InputStream from, long length) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(from, V3Header.LENGTH);
+        byte[] beginning = in.readNBytes(V3Header.LENGTH);
+        V3Header header = V3Header.decode(beginning).orElse(null);
+        if (header == null) {
+            in.unread(beginning);
+            return new Loaded(decode(in, length), V3Mark.NONE);
+        }
+        return new Loaded(decode(in, header.v2Bytes(length)), header.mark());
+    }
+
+    private static StoreImage decode(InputStream from, long length) throws IOException {
         try {
             return SnapshotCodec.decode(
                     (into, offset, room) -> {

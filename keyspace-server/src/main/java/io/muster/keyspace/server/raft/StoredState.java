@@ -44,7 +44,8 @@ public final class StoredState {
             if (recovered.snapshot().isPresent()) {
                 try (InputStream state = recovered.snapshot().get().open()) {
                     store.restore(
-                            StoreBytes.read(state, recovered.snapshot().get().length()));
+                            StoreBytes.read(state, recovered.snapshot().get().length())
+                                    .image());
                 }
             }
             storage.replay(entry -> {

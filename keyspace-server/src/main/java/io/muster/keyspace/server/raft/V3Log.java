@@ -37,12 +37,13 @@ public interface V3Log {
 
     MvccState state();
 
-    /// Close it soon. Reading it may wait for the disk.
+    /// Close it soon. Reading it may wait for the disk, and throws `IllegalStateException` once the store is replaced
+    /// or the member has stopped.
     MvccView view();
 
     void subscribe(Listener listener);
 
-    /// The present time by the log's clock, which stamps entries.
+    /// The present time by the clock that stamps the store's entries. Setting the log's clock does not change it.
     Instant now();
 
     /// Completes once this member has deleted all history that it knows to be compacted.

@@ -304,6 +304,7 @@ final class WriteQueue {
                     Command.SetVersions _,
                     Command.SetHistory _ -> 0;
             case Command.PublishMember _, Command.ChangeAccess _, Command.ChangeMembers _, Command.Adopt _ -> 256;
+            case Command.V3 c -> c.encoded().length;
             case Command.AsOf c -> sizeOf(c.command());
         };
     }

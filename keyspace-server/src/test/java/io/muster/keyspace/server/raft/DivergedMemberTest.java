@@ -79,7 +79,7 @@ class DivergedMemberTest {
             var stray = Operation.Batch.of(0, 0, List.of(new Command.Set(Key.of("/stray"), false, "", null, false)));
             member.engine()
                     .execute(() ->
-                            member.parts().keyspace.apply(stray, member.status().index()));
+                            member.parts().state.apply(stray, member.status().index()));
 
             eventually("both reports", () -> {
                 write(cluster, 1, 5);

@@ -15,21 +15,19 @@ import java.time.InstantSource;
 public final class EngineKeyspace implements AutoCloseable {
     private final Outbox outbox;
     private final ReplicatedKeyspace keyspace;
+    private final ReplicatedState state;
 
     public EngineKeyspace(Outbox outbox, Duration patience) {
         this.outbox = outbox;
+        Store store = new Store(1000);
+        LogClock clock = new LogClock(InstantSource.system(), System::nanoTime);
         this.keyspace = new ReplicatedKeyspace(
-                1,
-                new Store(1000),
-                new LogClock(InstantSource.system(), System::nanoTime),
-                outbox,
-                patience.toNanos(),
-                patience.toNanos(),
-                Scheduler.SYSTEM);
+                1, store, clock, outbox, patience.toNanos(), patience.toNanos(), Scheduler.SYSTEM);
+        this.state = new ReplicatedState(1, store, clock, keyspace);
     }
 
     public Replica replica() {
-        return keyspace;
+        return state;
     }
 
     public Keyspace keyspace() {

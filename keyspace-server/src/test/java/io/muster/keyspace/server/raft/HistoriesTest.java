@@ -243,7 +243,8 @@ class HistoriesTest {
     private StoreImage backup() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         await(cluster.member(1).state()).writeTo(bytes);
-        return StoreBytes.read(new ByteArrayInputStream(bytes.toByteArray()), bytes.size());
+        return StoreBytes.read(new ByteArrayInputStream(bytes.toByteArray()), bytes.size())
+                .image();
     }
 
     private void restore(long id, StoreImage backup) throws IOException {

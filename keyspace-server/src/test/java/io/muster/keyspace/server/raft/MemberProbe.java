@@ -31,7 +31,8 @@ public final class MemberProbe {
     /// Reads the content of a snapshot.
     public static StoreImage decode(byte[] state) {
         try {
-            return StoreBytes.read(new ByteArrayInputStream(state), state.length);
+            return StoreBytes.read(new ByteArrayInputStream(state), state.length)
+                    .image();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

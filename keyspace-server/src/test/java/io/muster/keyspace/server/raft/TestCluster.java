@@ -79,6 +79,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Long, StatedHeap> heaps = new ConcurrentHashMap<>();
     private final Map<Long, Duration> clockErrors = new ConcurrentHashMap<>();
     private final Map<Long, Integer> maxVersions = new ConcurrentHashMap<>();
+    final Map<Long, V3Disk> v3Disks = new ConcurrentHashMap<>();
     private final List<String> halts = new CopyOnWriteArrayList<>();
 
     private TestCluster(Path root, int size, int snapshotCount, Duration electionTimeout, LongFunction<Disk> disks) {
@@ -368,7 +369,6 @@ public final class TestCluster implements AutoCloseable {
         halts.clear();
     }
 
-    /// Lets a moment pass between two steps of a load.
     static void pause() {
         LockSupport.parkNanos(1_000_000);
     }
@@ -393,6 +393,7 @@ public final class TestCluster implements AutoCloseable {
                 Scheduler.SYSTEM,
                 (dataDir, walDir, wanted) -> DataDir.open(dataDir, walDir, wanted, disk),
                 new FaultyDisk(disk, disk(id)),
+                v3Disks.getOrDefault(id, V3Disk.ROCKSDB),
                 new SegmentSizes(1 << 16, 1 << 18),
                 EngineSizes.ofProcess(),
                 heap(id),

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.SimulatedDisk;
 import io.muster.keyspace.server.log.SimulatedFiles;
 import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.server.raft.MemoryV3Disk;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.store.RestoredIndex;
@@ -27,6 +28,7 @@ final class MemberData {
     private final long id;
     private final SimulatedDisk disk;
     private final SimulatedFiles files;
+    private final MemoryV3Disk v3 = new MemoryV3Disk();
     private MemberRecord record;
     private boolean restoring;
     private boolean spoiled;
@@ -59,6 +61,16 @@ final class MemberData {
 
     SimulatedDisk disk() {
         return disk;
+    }
+
+    MemoryV3Disk v3() {
+        return v3;
+    }
+
+    void crashV3(RandomGenerator random) {
+        if (v3.exists(directory())) {
+            v3.directory().crash(random);
+        }
     }
 
     SimulatedFiles files() {

@@ -123,11 +123,14 @@ final class SimulatedMember {
         startedWith = maxVersion;
         SimulatedProcess started = new SimulatedProcess(world.timeline(), random, this::check);
         process = started;
+        // The previous process has lost its unflushed writes.
+        data.crashV3(random);
         diskMayEndIt = false;
         Machine machine = new Machine(
                 started,
                 (_, _, wanted) -> data.files().open(wanted),
                 data.disk(),
+                data.v3(),
                 MemberData.SEGMENTS,
                 SIZES,
                 new RoomyHeap(),

@@ -210,17 +210,17 @@ final class CatchUpStream {
         return position >= unreadableThrough && (position > after || (position == after && termKnown));
     }
 
-    // An empty snapshot stands for a state on disk, whose size is unknown.
+    // The size of a v3 store outside the snapshot is unknown, and it would have to be copied first.
     private boolean isLogCheaper(Snapshot file) {
         return position >= file.meta().index()
-                || file.length() == 0
+                || !file.isWhole()
                 || storage.log().bytesFrom(position + 1) <= file.length();
     }
 
     private boolean isSuitable(Snapshot file) {
         long index = file.meta().index();
         boolean fresh = storage.log().bytesFrom(index + 1) <= Math.max(file.length() / STALE_SHARE, partBytes);
-        return file.length() > 0
+        return file.isWhole()
                 && index > position
                 && index >= unreadableThrough
                 && (fresh || index >= renewalAskedAt || !context.schedule.canRenew());

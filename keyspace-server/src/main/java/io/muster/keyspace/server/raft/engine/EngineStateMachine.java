@@ -1,9 +1,10 @@
 package io.muster.keyspace.server.raft.engine;
 
 import io.microraft.impl.statemachine.InternalCommitAware;
+import io.microraft.report.RaftNodeReport;
+import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.microraft.statemachine.StateMachine;
 import io.muster.keyspace.server.log.Snapshot;
-import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.engine.Operation.Batch;
 import io.muster.keyspace.server.raft.engine.Operation.NewTerm;
 import java.io.IOException;
@@ -32,9 +33,6 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
     private volatile long applied;
     private long appliedBytes;
 
-    // The entries that the replica had on its own disk at the start.
-    private long appliedBefore;
-
     /// @param movedOn called when something other than a batch is applied: the first entry of a term, a
     ///     change of the group, or a snapshot
     /// @param each called with the index of each applied entry, before the engine continues
@@ -62,22 +60,13 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         }
     }
 
-    /// Gives the replica the state of the snapshot that the member starts from, unless it has that on its own disk.
+    /// Gives the replica the state of the snapshot that the member starts from.
     void recover(Optional<Snapshot> newest) {
         orHalt(() -> {
-            appliedBefore = replica.durableIndex().orElse(0);
-            Snapshot snapshot = newest.orElse(null);
-            if (snapshot == null || snapshot.meta().index() <= appliedBefore) {
-                return;
+            if (newest.isPresent()) {
+                replica.makeRoom(newest.get().v2Bytes());
+                load(replica, newest.get()).run();
             }
-            if (snapshot.length() == 0) {
-                throw new UnusableDataDir("the state on disk ends with entry " + appliedBefore
-                        + ", but the log continues after entry "
-                        + snapshot.meta().index()
-                        + "; restore the data directory, or remove it and let the member join again");
-            }
-            replica.makeRoom(snapshot.length());
-            load(replica, snapshot).run();
         });
     }
 
@@ -116,6 +105,13 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         orHalt(() -> each.accept(index));
     }
 
+    void reported(RaftNodeReport report) {
+        if (report.getReason() == RaftNodeReportReason.ROLE_CHANGE
+                || report.getReason() == RaftNodeReportReason.STATUS_CHANGE) {
+            movedOn.run();
+        }
+    }
+
     @Override
     public void takeSnapshot(long index, Consumer<Object> parts) {
         orHalt(() -> {
@@ -143,9 +139,7 @@ final class EngineStateMachine implements StateMachine, InternalCommitAware {
         appliedBytes += batch.encoded().length;
         // Set before the replica answers clients, because their responses contain the index.
         applied = index;
-        if (index > appliedBefore) {
-            replica.apply(batch, index);
-        }
+        replica.apply(batch, index);
     }
 
     private void orHalt(Step step) {

@@ -29,6 +29,7 @@ final class EngineStore implements RaftStore {
     private final LongSupplier applied;
     private final DiskWait wait;
     private long loggedApplied;
+    private long firstUnflushed = Long.MAX_VALUE;
 
     /// @param applied the Raft index up to which entries are applied
     EngineStore(Storage storage, DiskWait wait, Consumer<Throwable> halt, LongSupplier applied) {
@@ -93,6 +94,7 @@ final class EngineStore implements RaftStore {
     public void persistLogEntries(List<LogEntry> entries) {
         onDisk(log -> {
             for (LogEntry entry : entries) {
+                firstUnflushed = Math.min(firstUnflushed, entry.getIndex());
                 byte[] operation = ((Operation) entry.getOperation()).encoded();
                 log.append(new LogRecord.Entry(entry.getIndex(), entry.getTerm(), operation));
             }
@@ -137,7 +139,15 @@ final class EngineStore implements RaftStore {
                 log.append(new LogRecord.Committed(index));
             }
             log.flush();
+            firstUnflushed = Long.MAX_VALUE;
         });
+    }
+
+    /// Flushes unless this entry is durable. A leader may apply an entry before its own log has it on disk.
+    void flushThrough(long index) {
+        if (index >= firstUnflushed) {
+            flush();
+        }
     }
 
     /// Saves whether this member lacks a log that other members have.

@@ -4,8 +4,6 @@ import io.microraft.RaftNode;
 import io.microraft.exception.CannotReplicateException;
 import io.microraft.exception.NotLeaderException;
 import io.microraft.model.message.RaftMessage;
-import io.microraft.report.RaftNodeReport;
-import io.microraft.report.RaftNodeReport.RaftNodeReportReason;
 import io.muster.keyspace.server.log.Halt;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.loop.Scheduler;
@@ -92,7 +90,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 .setStore(store)
                 .setTransport(transport)
                 .setModelFactory(new GroupChangeEntry.Models())
-                .setRaftNodeReportListener(this::reported);
+                .setRaftNodeReportListener(machine::reported);
         this.restore = new EngineRestore(storage);
         this.node = new EngineNode(restore.begin(builder).build());
         this.unapplied = new UnappliedEntries(node);
@@ -192,7 +190,7 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public void propose(Operation.Batch batch, Runnable refused) {
         thread.submit(() -> {
-            if (spaceGate.admits(batch)) {
+            if (spaceGate.admits(batch) && !replica.isBacklogged()) {
                 thread.withoutQueueing(() -> replicate(batch, refused));
             } else {
                 refused.run();
@@ -245,6 +243,11 @@ public final class MicroRaftEngine implements RaftEngine {
     /// For the engine's thread.
     public LogStart logStart() {
         return LogStart.of(node);
+    }
+
+    /// Returns once the log is durable up to an entry. For the engine's thread.
+    public void flushThrough(long index) {
+        store.flushThrough(index);
     }
 
     /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
@@ -374,13 +377,6 @@ public final class MicroRaftEngine implements RaftEngine {
         }
         heartbeat.close();
         transfer.close();
-    }
-
-    private void reported(RaftNodeReport report) {
-        if (report.getReason() == RaftNodeReportReason.ROLE_CHANGE
-                || report.getReason() == RaftNodeReportReason.STATUS_CHANGE) {
-            groupMayHaveChanged();
-        }
     }
 
     // Called when the engine has finished its current work.

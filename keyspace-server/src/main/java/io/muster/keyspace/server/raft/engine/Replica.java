@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.raft.engine;
 
+import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 
 /// The state that the log's entries change, as the engine sees it. Called on the engine's thread, except
@@ -28,6 +28,11 @@ public interface Replica {
     /// @param raftIndex the last applied entry
     SnapshotContent snapshot(long raftIndex);
 
+    /// Like [#snapshot], but for this member only, so it may refer to state that is on disk instead of copying it.
+    default SnapshotContent localSnapshot(long raftIndex) {
+        return snapshot(raftIndex);
+    }
+
     /// Roughly the bytes by which the state has shrunk since the last [#snapshot] or [#load]; negative if it has grown.
     default long freedBytes() {
         return 0;
@@ -36,12 +41,16 @@ public interface Replica {
     /// The committed cluster version.
     int clusterVersion();
 
-    /// The last entry whose effect survives a crash without the log; empty for a state that is only in memory.
+    /// Whether committed entries wait to be applied outside of the engine's thread. The log then takes no more.
+    default boolean isBacklogged() {
+        return false;
+    }
+
+    /// Loads the part of a received snapshot that is kept on disk, before [#load] gets the rest.
     ///
-    /// The log of a replica that has one is truncated up to it without a [#snapshot], and a start applies only
-    /// later entries. Snapshots are then taken only for other members.
-    default OptionalLong durableIndex() {
-        return OptionalLong.empty();
+    /// @param then called afterwards, on any thread
+    default void loadOnDisk(Snapshot snapshot, Runnable then) {
+        then.run();
     }
 
     /// Announces a [#load] of this many bytes. The replica may drop its state if there is no room for both.

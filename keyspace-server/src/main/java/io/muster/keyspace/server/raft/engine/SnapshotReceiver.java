@@ -139,8 +139,11 @@ final class SnapshotReceiver {
             case IncomingSnapshot.Postponed(int part) ->
                 idle(new Wanted(request.getTerm(), request.getSnapshotIndex(), part));
             case IncomingSnapshot.Saved(Snapshot snapshot) -> {
-                replica.makeRoom(snapshot.length());
-                worker.run(() -> EngineStateMachine.load(replica, snapshot), swap -> install(snapshot, swap));
+                replica.makeRoom(snapshot.v2Bytes());
+                replica.loadOnDisk(
+                        snapshot,
+                        () -> worker.run(
+                                () -> EngineStateMachine.load(replica, snapshot), swap -> install(snapshot, swap)));
             }
         }
     }

@@ -22,7 +22,7 @@ final class SnapshotSaver {
 
     // The newest unsaved snapshot. Older ones need not be saved.
     private @Nullable Unsaved waiting;
-    private boolean saving;
+    private @Nullable Unsaved saving;
     private boolean lacksSpace;
 
     private record Unsaved(SnapshotMeta meta, SnapshotContent content) {}
@@ -37,12 +37,15 @@ final class SnapshotSaver {
     /// Saves a snapshot. Without enough space, the log and the previous snapshots are kept, and [#retry] tries
     /// again.
     void save(SnapshotMeta meta, SnapshotContent content) {
+        if (waiting != null && !waiting.equals(saving)) {
+            waiting.content.release();
+        }
         waiting = new Unsaved(meta, content);
         retry();
     }
 
     boolean isSaving() {
-        return saving;
+        return saving != null;
     }
 
     /// Whether the last attempt failed for lack of space.
@@ -53,16 +56,16 @@ final class SnapshotSaver {
     /// Starts to save the waiting snapshot, if there is one.
     void retry() {
         Unsaved next = waiting;
-        if (next != null && !saving) {
-            saving = true;
-            worker.run(() -> write(next), obstacle -> finished(next, obstacle));
+        if (next != null && saving == null) {
+            saving = next;
+            next.content.whenReady(() -> worker.run(() -> write(next), obstacle -> finished(next, obstacle)));
         }
     }
 
-    // Returns why there is no space; empty when the snapshot is saved.
+    // Returns why there is no space; empty when the snapshot is saved or outdated.
     private Optional<String> write(Unsaved snapshot) throws IOException {
         // A snapshot that may not fit must not use up the space that the log still needs.
-        if (storage.freeSpace().measure() < storage.wantedBytes()) {
+        if (storage.freeSpace().measure() < storage.wantedBytes() + snapshot.content.v3Bytes()) {
             return Optional.of("not enough space for the snapshot and the log");
         }
         try {
@@ -70,11 +73,16 @@ final class SnapshotSaver {
             return Optional.empty();
         } catch (OutOfSpace e) {
             return Optional.of(Reason.of(e));
+        } catch (SnapshotContent.Outdated e) {
+            return Optional.empty();
         }
     }
 
     private void finished(Unsaved snapshot, Optional<String> obstacle) {
-        saving = false;
+        saving = null;
+        if (obstacle.isEmpty() || !snapshot.equals(waiting)) {
+            snapshot.content.release();
+        }
         if (obstacle.isPresent() && !lacksSpace) {
             LOG.warn("the snapshot waits for free space, and the log is kept until then: {}", obstacle.get());
         }

@@ -2,9 +2,8 @@ package io.muster.keyspace.server.raft.engine;
 
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.log.DamagedSnapshot;
+import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
-import io.muster.keyspace.server.log.SnapshotMeta;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,14 +13,14 @@ import org.slf4j.LoggerFactory;
 /// writing the log. A small state is also saved at every multiple of the snapshot count, and a large one when it has
 /// shrunk to half, so that starts and transfers do not load deleted keys.
 ///
-/// A replica with a [durable index][Replica#durableIndex] is copied only for a member that needs its state.
-/// Otherwise its snapshots are empty: they record an index, a term and a group, once the replica has flushed that
-/// index.
+/// These snapshots are [local][Replica#localSnapshot]. The v3 store is copied only for a member that needs it.
 final class SnapshotSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
 
     // The share of the usual bytes between snapshots up to which a state counts as small.
     private static final int SMALL_SHARE = 32;
+    // The least share between flushes of the v3 store, which would otherwise consist of many small files.
+    private static final int V3_SHARE = 4;
     private static final long LEAST_FREED_BYTES = 1 << 20;
 
     private final EngineNode node;
@@ -32,7 +31,7 @@ final class SnapshotSchedule {
     private final EngineSettings settings;
     private long stateBytes;
     private long bytesAtSnapshot;
-    private @Nullable SnapshotMeta unflushed;
+    private boolean flushesV3;
     private int damagedInARow;
 
     SnapshotSchedule(
@@ -52,33 +51,21 @@ final class SnapshotSchedule {
 
     /// Call for each applied entry.
     void applied(long index) {
-        SnapshotMeta meta = unflushed;
-        if (meta != null) {
-            // This is a later entry, so a full snapshot never needs the index of the empty one.
-            if (!saver.isSaving() && replica.durableIndex().orElseThrow() >= meta.index()) {
-                unflushed = null;
-                save(meta, _ -> {});
-            }
-        } else if (isDue(index)) {
+        if (isDue(index)) {
             damagedInARow = 0;
-            bytesAtSnapshot = machine.appliedBytes();
-            if (replica.durableIndex().isPresent()) {
-                unflushed = node.metaAt(index);
-            } else {
-                save(node.metaAt(index), replica.snapshot(index));
-            }
+            save(index, replica.localSnapshot(index));
         }
     }
 
-    /// Call with the size of the newest snapshot whenever it changes.
-    void stateHas(long bytes) {
-        stateBytes = bytes;
+    /// Call with the newest snapshot whenever it changes.
+    void saved(Snapshot newest) {
+        stateBytes = newest.v2Bytes();
+        flushesV3 = newest.v3().isPresent();
     }
 
     /// Call when another member's snapshot has replaced the state.
     void installed() {
         bytesAtSnapshot = machine.appliedBytes();
-        unflushed = null;
     }
 
     /// Whether [#renew] can be expected to produce a snapshot.
@@ -89,9 +76,14 @@ final class SnapshotSchedule {
     /// Saves the whole state before a snapshot is due, unless one is being saved.
     void renew() {
         if (canRenew() && !saver.isSaving()) {
-            long index = node.lastApplied();
-            bytesAtSnapshot = machine.appliedBytes();
-            save(node.metaAt(index), replica.snapshot(index));
+            save(node.lastApplied(), replica.snapshot(node.lastApplied()));
+        }
+    }
+
+    /// Saves a state that [#hasShrunk], unless one is being saved.
+    void shrink() {
+        if (canRenew() && !saver.isSaving()) {
+            save(node.lastApplied(), replica.localSnapshot(node.lastApplied()));
         }
     }
 
@@ -132,13 +124,15 @@ final class SnapshotSchedule {
                 && (!paced || bytes >= stateBytes || stateBytes <= sizes.snapshotBytes() / SMALL_SHARE)) {
             return true;
         }
-        return (!paced && bytes > sizes.logBytes() / 2)
-                || ((hasShrunk() || bytes >= bytesUntilDue(sizes.snapshotBytes(), stateBytes)) && !saver.isSaving());
+        long due = Math.max(
+                bytesUntilDue(sizes.snapshotBytes(), stateBytes), flushesV3 ? sizes.snapshotBytes() / V3_SHARE : 0);
+        return (!paced && bytes > sizes.logBytes() / 2) || ((hasShrunk() || bytes >= due) && !saver.isSaving());
     }
 
-    private void save(SnapshotMeta meta, SnapshotContent content) {
+    private void save(long index, SnapshotContent content) {
+        bytesAtSnapshot = machine.appliedBytes();
         // A leader may apply an entry before its own log has it on disk.
         store.flush();
-        saver.save(meta, content);
+        saver.save(node.metaAt(index), content);
     }
 }

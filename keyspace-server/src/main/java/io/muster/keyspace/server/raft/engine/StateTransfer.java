@@ -28,6 +28,7 @@ final class StateTransfer implements AutoCloseable {
 
     private final Storage storage;
     private final MessageFilter filter;
+    private final Replica replica;
     private final Worker saving;
     private final Worker transferring;
     private final SnapshotSaver saver;
@@ -54,6 +55,7 @@ final class StateTransfer implements AutoCloseable {
             Consumer<Throwable> halt) {
         this.storage = storage;
         this.filter = filter;
+        this.replica = replica;
         this.saving = new Worker("snapshot-saver", scheduler, thread::submit, halt);
         this.transferring = new Worker("state-transfer", scheduler, thread::submit, halt);
         this.saver = new SnapshotSaver(storage, saving, this::saved);
@@ -80,7 +82,7 @@ final class StateTransfer implements AutoCloseable {
         switch (message) {
             case InstallSnapshotRequest request -> receiver.receive(request);
             case InstallSnapshotResponse response -> catchUp.heard(response);
-            case AppendEntriesRequest request when receiver.isInstalling() -> filter.takeForHeartbeat(request);
+            case AppendEntriesRequest request when !takesEntriesOf(request) -> filter.takeForHeartbeat(request);
             case AppendEntriesSuccessResponse _, AppendEntriesFailureResponse _ -> {
                 repeats.heard(message);
                 filter.handle(message);
@@ -132,12 +134,16 @@ final class StateTransfer implements AutoCloseable {
         }
     }
 
+    private boolean takesEntriesOf(AppendEntriesRequest request) {
+        return !receiver.isInstalling() && (request.getLogEntries().isEmpty() || !replica.isBacklogged());
+    }
+
     private void saved() {
         noteStateSize();
         catchUp.snapshotSaved();
         // Keys may have been deleted during the save. A replica that makes room for a load must not be saved.
         if (!receiver.isInstalling() && schedule.hasShrunk()) {
-            schedule.renew();
+            schedule.shrink();
         }
     }
 
@@ -147,6 +153,6 @@ final class StateTransfer implements AutoCloseable {
     }
 
     private void noteStateSize() {
-        storage.snapshots().newest().ifPresent(newest -> schedule.stateHas(newest.length()));
+        storage.snapshots().newest().ifPresent(schedule::saved);
     }
 }

@@ -10,42 +10,30 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/// A replica of keys and values that counts what the engine asks of it. A durable one keeps what was flushed over
-/// restarts.
+/// A replica of keys and values that counts what the engine asks of it.
 final class MapReplica implements Replica {
     private final int clusterVersion;
-    private final boolean durable;
     private Map<String, String> values = new TreeMap<>();
     private long index;
-    private Map<String, String> flushed = Map.of();
-    private long flushedIndex;
 
     int snapshots;
     int loads;
     int applied;
 
-    MapReplica(int clusterVersion, boolean durable) {
+    MapReplica(int clusterVersion) {
         this.clusterVersion = clusterVersion;
-        this.durable = durable;
     }
 
     Map<String, String> values() {
         return values;
     }
 
-    void flush() {
-        flushed = Map.copyOf(values);
-        flushedIndex = index;
-    }
-
-    /// Loses what was not flushed.
     void restart() {
-        values = new TreeMap<>(flushed);
-        index = flushedIndex;
+        values = new TreeMap<>();
+        index = 0;
         applied = 0;
     }
 
@@ -83,11 +71,6 @@ final class MapReplica implements Replica {
     @Override
     public int clusterVersion() {
         return clusterVersion;
-    }
-
-    @Override
-    public OptionalLong durableIndex() {
-        return durable ? OptionalLong.of(flushedIndex) : OptionalLong.empty();
     }
 
     @Override

@@ -79,7 +79,7 @@ class StateTransferTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLargeRequestIsRepeatedOnlyIfItWasLost(boolean lost) {
-        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2, false), 10_000, EngineSizes.ofProcess());
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2), 10_000, EngineSizes.ofProcess());
         for (int round = 0; round < 5; round++) {
             fill(cluster, KEYS);
         }
@@ -254,38 +254,8 @@ class StateTransferTest {
         assertEquals(saved + 1, follower.replica.snapshots);
     }
 
-    @Test
-    void theLogOfADurableReplicaIsTruncatedUpToWhatItHasFlushedWithoutACopy() {
-        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2, true));
-        EngineCluster.Node follower = cluster.follower();
-        Path firstSegment = follower.files
-                .wal()
-                .resolve(follower.disk.list(follower.files.wal()).getFirst());
-        fill(cluster, KEYS);
-        assertEquals(List.of(), follower.snapshots());
-        fillAndFlush(cluster);
-        assertFalse(follower.disk.list(follower.files.wal()).contains(String.valueOf(firstSegment.getFileName())));
-        fill(cluster, 7);
-        cluster.runUntil("the follower", follower::hasAll);
-        follower.stop();
-        follower.start();
-        cluster.runUntil("the follower", follower::hasAll);
-        assertEquals(7, follower.replica.applied);
-        assertEquals(cluster.leader().replica.values(), follower.replica.values());
-        assertEquals(0, follower.replica.snapshots + follower.replica.loads);
-    }
-
-    @Test
-    void aDurableReplicaIsCopiedForAnEmptyMember() {
-        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2, true));
-        fillAndFlush(cluster);
-        cluster.third().start();
-        assertCatchesUp(cluster);
-        assertEquals(1, cluster.leader().replica.snapshots);
-    }
-
     private static EngineCluster filled(int version) {
-        EngineCluster cluster = new EngineCluster(() -> new MapReplica(version, false));
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(version));
         fill(cluster, KEYS);
         fill(cluster, KEYS);
         return cluster;
@@ -294,15 +264,6 @@ class StateTransferTest {
     private static void fill(EngineCluster cluster, int keys) {
         for (int key = 0; key < keys; key++) {
             cluster.write("/" + key, VALUE_BYTES);
-        }
-    }
-
-    private static void fillAndFlush(EngineCluster cluster) {
-        for (int round = 0; round < 5; round++) {
-            fill(cluster, EngineCluster.SNAPSHOT_ENTRIES);
-            cluster.runUntil("the follower", cluster.follower()::hasAll);
-            cluster.leader().replica.flush();
-            cluster.follower().replica.flush();
         }
     }
 

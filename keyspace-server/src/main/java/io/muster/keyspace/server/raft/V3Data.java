@@ -1,0 +1,189 @@
+package io.muster.keyspace.server.raft;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.muster.grpc.log.V3Command;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.server.log.Snapshot;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.wire.V3Header;
+import io.muster.mvcc.Applied;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.MvccStore;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.BackendDirectory;
+import io.muster.mvcc.backend.BackendDump;
+import io.muster.mvcc.disk.RocksDirectory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A v3 store in its directory, and its relation to the log and the snapshots. One thread at a time changes it; the
+/// other methods may be called from any thread. A call that fails with [DiskFullException] may be repeated.
+///
+/// The store has no log of its own, so after a crash it may be at any entry from the newest snapshot to the end of the
+/// Raft log.
+final class V3Data implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(V3Data.class);
+    private static final Applied NOTHING = new Applied(List.of(), List.of());
+
+    private final Path path;
+    private final BackendDirectory directory;
+    // Held while the backend is replaced, so that readers get either the old or the new one.
+    private final Object replacing = new Object();
+    private volatile MvccStore store;
+    private volatile boolean closed;
+
+    /// @throws UnusableDataDir when the store cannot be opened
+    V3Data(V3Disk disk, Path path) {
+        this.path = path;
+        this.directory = disk.open(path);
+        try {
+            this.store = new MvccStore(directory.current());
+        } catch (UncheckedIOException | IllegalStateException e) {
+            directory.close();
+            throw new UnusableDataDir("cannot open the v3 store in " + path + ": " + e.getMessage(), e);
+        }
+    }
+
+    // Not in V3Disk, whose verification would load these classes.
+    static BackendDirectory rocksDb(Path path) {
+        return new RocksDirectory(path);
+    }
+
+    MvccState state() {
+        return store.state();
+    }
+
+    /// @throws IllegalStateException after [#close]
+    MvccView view() {
+        try {
+            return store.view();
+        } catch (IllegalStateException replacedMeanwhile) {
+            synchronized (replacing) {
+                return store.view();
+            }
+        }
+    }
+
+    /// Checks that the store can continue with a log.
+    ///
+    /// @param snapshot the one that the log starts from
+    /// @throws UnusableDataDir when the store is missing, outdated or ahead
+    void check(Optional<Snapshot> snapshot, long lastIndex) {
+        long applied = store.appliedIndex();
+        if (applied > lastIndex) {
+            throw unusable("ends with entry " + applied + ", but the log ends with entry " + lastIndex);
+        }
+        if (snapshot.filter(found -> !found.isWhole() && isBehind(found)).isPresent()) {
+            throw unusable((applied == 0 ? "is missing or empty" : "ends with entry " + applied)
+                    + ", but the log continues after entry "
+                    + snapshot.get().meta().index());
+        }
+    }
+
+    /// Whether a snapshot has v3 entries that the store lacks.
+    boolean isBehind(Snapshot snapshot) {
+        return snapshot.v3()
+                .filter(header -> header.mark().index() > store.appliedIndex())
+                .isPresent();
+    }
+
+    /// Replaces the store with the copy in a snapshot. A crash leaves the old store, and the next start loads again.
+    void load(Snapshot snapshot) throws IOException {
+        V3Header header = snapshot.v3().orElseThrow();
+        V3Header.Copy copy = Objects.requireNonNull(header.copy());
+        LOG.info(
+                "loading the v3 store index={} bytes={}",
+                snapshot.meta().index(),
+                snapshot.length() - copy.dumpOffset());
+        try (BackendDirectory.Staging staging = directory.stage();
+                InputStream in = snapshot.open()) {
+            in.skipNBytes(copy.dumpOffset());
+            BackendDump.load(in, staging.backend());
+            MvccStore loaded = new MvccStore(staging.backend());
+            if (copy.bump() > 0) {
+                loaded.continueAt(copy.revision() + copy.bump());
+            }
+            // A restored store has the index of another log.
+            if (loaded.appliedIndex() != header.mark().index()) {
+                loaded.apply(header.mark().index(), Instant.EPOCH, List.of());
+            }
+            staging.backend().flush();
+            synchronized (replacing) {
+                staging.commit();
+                store = loaded;
+            }
+        }
+    }
+
+    /// Whether the store had this entry before the start.
+    boolean has(V3Entry entry) {
+        return entry.index() <= store.appliedIndex();
+    }
+
+    /// Applies an entry, unless the store [#has] it.
+    ///
+    /// @throws UnusableDataDir when the store is not at the previous entry
+    Applied apply(V3Entry entry) {
+        if (has(entry)) {
+            return NOTHING;
+        }
+        if (entry.previous() != store.appliedIndex()) {
+            throw unusable("ends with entry " + store.appliedIndex() + ", but by the log it must end with entry "
+                    + entry.previous());
+        }
+        if (entry.leastRevision() > 0) {
+            store.continueAt(entry.leastRevision());
+        }
+        List<V3Command> commands = new ArrayList<>(entry.commands().size());
+        entry.commands().forEach(command -> commands.add(parse(command)));
+        return store.apply(entry.index(), entry.time(), commands);
+    }
+
+    /// See [MvccStore#purge].
+    boolean purge() {
+        return store.purge();
+    }
+
+    Backend backend() {
+        synchronized (replacing) {
+            if (closed) {
+                throw new IllegalStateException("the v3 store is closed");
+            }
+            return directory.current();
+        }
+    }
+
+    /// Closes the store without a flush.
+    @Override
+    public void close() {
+        synchronized (replacing) {
+            closed = true;
+            directory.close();
+        }
+    }
+
+    private UnusableDataDir unusable(String fault) {
+        return new UnusableDataDir("the v3 store in " + path + " " + fault
+                + ". Put back the directory that belongs to this log, or remove the member from the cluster and add it"
+                + " again with an empty data directory. If no other member has the data, restore a backup");
+    }
+
+    // A fault here would stop every member, so the store gets a command without a kind, which it rejects.
+    private static V3Command parse(Command.V3 command) {
+        try {
+            return V3Command.parseFrom(command.encoded());
+        } catch (InvalidProtocolBufferException e) {
+            return V3Command.getDefaultInstance();
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package io.muster.keyspace.server.raft;
+
+import io.muster.keyspace.Command;
+import java.time.Instant;
+import java.util.List;
+
+/// The part of a log entry that is for the v3 store.
+///
+/// @param previous the index of the entry for that store before this one
+/// @param time by the store's clock
+/// @param leastRevision the revision to continue at after a restore or forced start; otherwise 0
+record V3Entry(long index, long previous, Instant time, List<Command.V3> commands, long leastRevision) {
+    private static final int OVERHEAD = 128;
+
+    /// Roughly its size on the heap.
+    long weight() {
+        long weight = OVERHEAD;
+        for (Command.V3 command : commands) {
+            weight += OVERHEAD + command.encoded().length;
+        }
+        return weight;
+    }
+}

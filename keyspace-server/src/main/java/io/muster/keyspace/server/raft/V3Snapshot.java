@@ -1,0 +1,80 @@
+package io.muster.keyspace.server.raft;
+
+import io.muster.keyspace.server.log.OutOfSpace;
+import io.muster.keyspace.server.log.SnapshotContent;
+import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.V3Header;
+import io.muster.keyspace.wire.V3Mark;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.backend.BackendDump;
+import io.muster.mvcc.backend.DiskFullException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a member that uses v3, in the layout of [V3Header]. It is ready once the v3 store has reached its
+/// entry. A whole state has a view of that store. A local one only flushes it, so that the log before is not needed.
+final class V3Snapshot implements SnapshotContent {
+    private final V3Data data;
+    private final StoreImage image;
+    private final V3Mark mark;
+    private final boolean whole;
+    private final CompletableFuture<@Nullable MvccView> view = new CompletableFuture<>();
+
+    V3Snapshot(V3Data data, StoreImage image, V3Mark mark, boolean whole) {
+        this.data = data;
+        this.image = image;
+        this.mark = mark;
+        this.whole = whole;
+    }
+
+    /// Call on the thread that applies entries, after those of this state.
+    void reached() {
+        view.complete(whole ? data.view() : null);
+    }
+
+    @Override
+    public void whenReady(Runnable task) {
+        var _ = view.thenRun(task);
+    }
+
+    @Override
+    public long v3Bytes() {
+        MvccView copied = view.getNow(null);
+        // The tables repeat each key.
+        return copied == null ? 0 : 1 + copied.state().logicalBytes() / 4 * 5;
+    }
+
+    @Override
+    public void writeTo(OutputStream out) throws IOException {
+        MvccView copied = view.join();
+        try {
+            if (copied == null) {
+                data.backend().flush();
+                out.write(new V3Header(mark, null).encode());
+                StoreBytes.write(image, out);
+            } else {
+                MvccState state = copied.state();
+                var copy = new V3Header.Copy(StoreBytes.length(image), state.revision(), state.keys(), 0);
+                out.write(new V3Header(mark, copy).encode());
+                StoreBytes.write(image, out);
+                BackendDump.write(copied.tables(), out);
+            }
+        } catch (DiskFullException e) {
+            throw new OutOfSpace(e);
+        } catch (IllegalStateException e) {
+            throw new Outdated(e);
+        }
+    }
+
+    @Override
+    public void release() {
+        var _ = view.thenAccept(copied -> {
+            if (copied != null) {
+                copied.close();
+            }
+        });
+    }
+}

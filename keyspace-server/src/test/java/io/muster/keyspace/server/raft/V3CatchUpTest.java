@@ -1,0 +1,144 @@
+package io.muster.keyspace.server.raft;
+
+import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.keyspace.server.raft.V3Writes.fill;
+import static io.muster.keyspace.server.raft.V3Writes.fingerprint;
+import static io.muster.keyspace.server.raft.V3Writes.get;
+import static io.muster.keyspace.server.raft.V3Writes.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.Read;
+import io.muster.keyspace.server.log.Directories;
+import io.muster.keyspace.server.log.Snapshot;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.api.Revision;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The v3 store on RocksDB, through restarts and snapshots.
+class V3CatchUpTest {
+    private static final int SNAPSHOT_COUNT = 20;
+
+    @TempDir
+    Path root;
+
+    @Test
+    void writesReachAllMembersAndSurviveARestartWithoutACopy() {
+        try (TestCluster cluster = TestCluster.startStable(root, 3, SNAPSHOT_COUNT)) {
+            assertFalse(cluster.member(1).v3InUse().isDone());
+            assertEquals(2, put(cluster.member(cluster.awaitFollower()), "first", "1"));
+            fill(cluster.member(1), "k", 3 * SNAPSHOT_COUNT);
+            cluster.set(2, "/k", "v2");
+            List<Long> before = fingerprint(cluster.member(1));
+            eventually("a snapshot", () -> newest(cluster, 1)
+                    .filter(found -> found.v3().isPresent())
+                    .isPresent());
+            assertFalse(newest(cluster, 1).orElseThrow().isWhole());
+            cluster.stopAll();
+            cluster.ids().forEach(cluster::startMember);
+            for (long id : cluster.ids()) {
+                assertTrue(cluster.member(id).v3InUse().isDone());
+                assertEquals(before, fingerprint(cluster.member(id)));
+                assertEquals("1", get(cluster.member(id), "first"));
+                assertEquals("v2", cluster.get(id, "/k", Read.Consistency.LINEARIZABLE));
+            }
+        }
+    }
+
+    // etcd 18055
+    @Test
+    void aMemberLoadsOneSnapshotAfterAnotherAndRestartsFromThem() {
+        try (TestCluster cluster = TestCluster.startStable(root, 3, SNAPSHOT_COUNT)) {
+            Member leader = cluster.member(cluster.awaitLeader());
+            long lagging = cluster.awaitFollower();
+            AtomicInteger replaced = new AtomicInteger();
+            cluster.member(lagging).v3().subscribe(new V3Log.Listener() {
+                @Override
+                public void applied(List<Revision> revisions, MvccState state) {}
+
+                @Override
+                public void replaced(MvccState state) {
+                    replaced.incrementAndGet();
+                }
+            });
+            for (int round = 1; round <= 2; round++) {
+                cluster.isolate(lagging);
+                outrun(leader, "round" + round);
+                cluster.rejoin(lagging);
+                int expected = round;
+                eventually("the snapshot", () -> {
+                    put(leader, "meanwhile", "");
+                    return replaced.get() >= expected;
+                });
+            }
+            assertEquals(fingerprint(leader), fingerprint(cluster.member(lagging)));
+            cluster.stop(lagging);
+            cluster.startMember(lagging);
+            assertEquals(fingerprint(leader), fingerprint(cluster.member(lagging)));
+        }
+    }
+
+    @Test
+    void aNewMemberGetsTheStoreOfAnIdleLeader() {
+        try (TestCluster cluster = TestCluster.startStable(root, 1, SNAPSHOT_COUNT)) {
+            outrun(cluster.member(1), "k");
+            long joiner = cluster.join(1);
+            assertEquals(fingerprint(cluster.member(1)), fingerprint(cluster.member(joiner)));
+            assertTrue(newest(cluster, joiner).orElseThrow().v3().isPresent());
+        }
+    }
+
+    @Test
+    void aMissingOrForeignStoreIsRefused() throws IOException {
+        try (TestCluster cluster = TestCluster.startStable(root, 1, SNAPSHOT_COUNT)) {
+            Path store = cluster.dataDir(1).resolve("member/v3");
+            put(cluster.member(1), "early", "1");
+            cluster.stop(1);
+            Files.move(store, root.resolve("rebuilt"));
+            cluster.startMember(1);
+            assertEquals("1", get(cluster.member(1), "early"), "the log has all entries");
+            fill(cluster.member(1), "k", 2 * SNAPSHOT_COUNT);
+            eventually("a snapshot", () -> newest(cluster, 1).isPresent());
+            cluster.stop(1);
+
+            Files.move(store, root.resolve("current"));
+            assertRefused(cluster, "is missing or empty");
+            Files.move(root.resolve("rebuilt"), store);
+            assertRefused(cluster, "but the log continues after entry");
+
+            Directories.delete(cluster.dataDir(1));
+            Files.createDirectories(store.getParent());
+            Files.move(root.resolve("current"), store);
+            assertRefused(cluster, "but the log ends with entry 0");
+        }
+    }
+
+    private static void assertRefused(TestCluster cluster, String reason) {
+        String message = assertThrows(UnusableDataDir.class, () -> cluster.startMember(1))
+                .getMessage();
+        assertTrue(String.valueOf(message).contains(reason), message);
+    }
+
+    // Writes until the log has lost its present end.
+    private static void outrun(Member leader, String prefix) {
+        long end = leader.status().index();
+        String value = "x".repeat(16 << 10);
+        for (int i = 0; leader.parts().storage.log().firstIndex() <= end + 1; i++) {
+            put(leader, prefix + i, value);
+        }
+    }
+
+    private static Optional<Snapshot> newest(TestCluster cluster, long id) {
+        return cluster.member(id).parts().storage.snapshots().newest();
+    }
+}
