@@ -25,6 +25,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /// One open RocksDB.
@@ -110,7 +111,10 @@ final class Database implements Backend {
 
     @Override
     public void flush() {
-        guard.run(() -> db.flush(settings.flush, List.copyOf(families.values())));
+        guard.run(() -> {
+            requireNoBackgroundError();
+            db.flush(settings.flush, List.copyOf(families.values()));
+        });
     }
 
     @Override
@@ -146,6 +150,19 @@ final class Database implements Backend {
             guard.run(() -> db.cancelAllBackgroundWork(false));
         }
         guard.close();
+    }
+
+    /// After a failed flush, RocksDB resumes only when no flush is queued, and each one that is requested meanwhile
+    /// stays queued for a second. An empty write reports the failure without that.
+    private void requireNoBackgroundError() throws RocksDBException {
+        try (WriteBatch empty = new WriteBatch()) {
+            db.write(settings.writeWithoutWaiting, empty);
+        } catch (RocksDBException e) {
+            boolean stalled = e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+            if (!stalled) {
+                throw e;
+            }
+        }
     }
 
     private ColumnFamilyHandle family(Table table) {

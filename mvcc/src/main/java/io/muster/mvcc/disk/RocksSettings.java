@@ -30,6 +30,7 @@ final class RocksSettings implements AutoCloseable {
     final ColumnFamilyOptions tables = tableOptions(cache, filter);
     final ReadOptions read = new ReadOptions();
     final WriteOptions write = new WriteOptions().setDisableWAL(true);
+    final WriteOptions writeWithoutWaiting = new WriteOptions(write).setNoSlowdown(true);
     final FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
 
     RocksSettings(Database.Mode mode) {
@@ -90,6 +91,7 @@ final class RocksSettings implements AutoCloseable {
     @Override
     public void close() {
         flush.close();
+        writeWithoutWaiting.close();
         write.close();
         read.close();
         tables.close();
