@@ -34,8 +34,12 @@ class ArchitectureTest {
     private static final Map<String, String> MODULE_OF_CLASS =
             CLASSES.stream().collect(Collectors.toMap(JavaClass::getName, Reactor::moduleOf));
     private static final ModuleDiagram DIAGRAM = ModuleDiagram.read(Reactor.ROOT.resolve("docs/ARCHITECTURE.md"));
+    private static final DescribedPredicate<JavaClass> V3_DISK = resideInAnyPackage("io.muster.mvcc.disk");
+    /// What must give the same result on every member.
+    private static final DescribedPredicate<JavaClass> STORES =
+            in("keyspace", "mvcc").and(not(V3_DISK));
     private static final DescribedPredicate<JavaClass> CORE =
-            in("keyspace", "cloud-config").or(resideInAnyPackage("io.muster.fleet.."));
+            STORES.or(in("cloud-config")).or(resideInAnyPackage("io.muster.fleet.."));
 
     static Set<String> modules() {
         return Reactor.modules();
@@ -88,7 +92,8 @@ class ArchitectureTest {
         forbid(not(resideInAnyPackage(SERVER + "raft.engine")), resideInAnyPackage("io.microraft.."));
         forbid(not(in("grpc", "grpc-messages")), resideInAnyPackage("io.grpc..", "io.netty.."));
         forbid(not(resideInAnyPackage("io.muster.cloudconfig", "io.muster.etcdctl")), resideInAnyPackage("org.yaml.."));
-        forbid(in("keyspace"), resideInAnyPackage("org.slf4j.."));
+        forbid(not(V3_DISK), resideInAnyPackage("org.rocksdb.."));
+        forbid(STORES, V3_DISK.or(resideInAnyPackage("org.slf4j..")));
     }
 
     @Test
@@ -165,13 +170,13 @@ class ArchitectureTest {
         forbid(
                 CORE,
                 nameMatching("java\\.lang\\.Thread|java\\.util\\.(Timer|concurrent\\.(\\w*Executor|ForkJoin)\\w*)"));
-        forbidCalls(in("keyspace"), ".*\\.(wait|supplyAsync|runAsync)|java\\.util\\.concurrent\\.\\w+\\.join");
+        forbidCalls(STORES, ".*\\.(wait|supplyAsync|runAsync)|java\\.util\\.concurrent\\.\\w+\\.join");
     }
 
     @Test
-    void keyspaceIsDeterministic() {
-        forbid(in("keyspace"), nameMatching("java\\..*(Random\\w*|\\.UUID|\\.HashMap|\\.HashSet)"));
-        forbidCalls(in("keyspace"), ".*\\.(identityHashCode|parallelStream|random)");
+    void storesAreDeterministic() {
+        forbid(STORES, nameMatching("java\\..*(Random\\w*|\\.UUID|\\.HashMap|\\.HashSet)"));
+        forbidCalls(STORES, ".*\\.(identityHashCode|parallelStream|random)");
     }
 
     @Test

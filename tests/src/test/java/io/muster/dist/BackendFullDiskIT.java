@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The v3 backend on a real file system that runs full.
+/// The v3 backend on a real file system that runs full. RocksDB looks for free space every five seconds.
 class BackendFullDiskIT {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private Tmpfs disk;
     private RocksDirectory directory;

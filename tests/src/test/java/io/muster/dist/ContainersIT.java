@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -73,6 +74,24 @@ class ContainersIT {
             GenericContainer<?> container = member.container().handle();
             SlowPoll.await("the health check of " + member.name(), container::isHealthy, healthy -> healthy);
             assertEquals("muster", container.getContainerInfo().getConfig().getUser());
+        }
+    }
+
+    @Test
+    void servesV3WithAReadOnlyRootAndTmp() {
+        try (GenericContainer<?> handle = cluster.container(image, "read-only", 2379)
+                .withCreateContainerCmdModifier(
+                        create -> Objects.requireNonNull(create.getHostConfig()).withReadonlyRootfs(true))
+                .withTmpFs(Map.of("/data", "rw,noexec,mode=1777"))
+                .withCommand(
+                        "--data-dir=/data/member",
+                        "--advertise-client-urls=http://read-only:2379",
+                        "--listen-client-urls=http://0.0.0.0:2379")) {
+            handle.start();
+            V2Client client = new V2Client("http://127.0.0.1:" + handle.getMappedPort(2379));
+
+            GatewayCheck.put(client);
+            GatewayCheck.get(client);
         }
     }
 

@@ -59,11 +59,13 @@ class DebianPackageIT extends OnSystemdMachines {
         machine.shell("mv /tmp/user-data /var/lib/coreos-install/user_data");
         awaitHealth(MEMBER);
         etcdctl("set /booted 0", "0");
+        GatewayCheck.put(machine);
 
         for (int boot = 1; boot <= 3; boot++) {
             machines.reboot(List.of(machine));
             awaitHealth(MEMBER);
             etcdctl("get /booted", String.valueOf(boot - 1));
+            GatewayCheck.get(machine);
             etcdctl("set /booted " + boot, String.valueOf(boot));
             assertEquals("applied", machine.shell("node-agent status --wait | cut -d' ' -f1 | head -n 1"));
         }

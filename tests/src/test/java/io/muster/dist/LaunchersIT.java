@@ -17,12 +17,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LaunchersIT {
     // in this mode a JVM whose archive cannot be used does not start
     private static final String TELL_CLASSES = "-Xshare:on -Xlog:class+load:file=classes";
+    private static final Pattern V3_CLASS = Pattern.compile(
+            " (com\\.google\\.protobuf|org\\.rocksdb|io\\.grpc|io\\.netty|io\\.muster\\.(mvcc|grpc))\\.");
 
     private final Image image = Image.current();
 
@@ -188,6 +191,31 @@ class LaunchersIT {
             assertEquals(0, server.stop(), server.output());
         }
         requireReady(93);
+        assertEquals(
+                List.of(),
+                Files.readAllLines(directory.resolve("classes")).stream()
+                        .filter(V3_CLASS.asPredicate())
+                        .toList(),
+                "a member that is used only for v2 loads nothing of v3");
+    }
+
+    @Test
+    void rocksDbIsLoadedInPlaceWithoutATemporaryDirectory() throws IOException {
+        List<String> program = List.of(
+                "env",
+                "MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=/proc",
+                image.program("etcd").toString());
+        try (StaticCluster cluster = StaticCluster.start(program, directory, 1)) {
+            GatewayCheck.put(cluster.client(0));
+            GatewayCheck.get(cluster.client(0));
+
+            String mapped =
+                    Files.readString(Path.of("/proc/" + cluster.process(0).pid(), "maps"));
+            assertTrue(mapped.contains(image.home().toRealPath() + "/lib/rocksdb/librocksdbjni"), mapped);
+            assertFalse(
+                    cluster.process(0).output().contains("WARNING:"),
+                    cluster.process(0).output());
+        }
     }
 
     /// Of the classes that a program used so many percent came ready-made from its archive.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
+import io.muster.bench.StaticCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +119,15 @@ class PackageIT {
         String inside = Files.readString(home.resolve("muster.cdx.json"));
         assertTrue(inside.contains("\"bomFormat\" : \"CycloneDX\""), inside);
         assertTrue(inside.contains("pkg:maven/io.javalin/javalin@"), "what is shipped");
+        assertTrue(inside.contains("pkg:maven/org.rocksdb/rocksdbjni@"), "what is shipped");
         assertEquals(shipped(home), shipped(Image.current().home()));
+        try (StaticCluster cluster =
+                StaticCluster.start(List.of(home.resolve("bin/etcd").toString()), directory, 1)) {
+            GatewayCheck.put(cluster.client(0));
+            GatewayCheck.get(cluster.client(0));
+        }
+        assertTrue(Files.size(Packed.only(home.resolve("lib/rocksdb"), ".jar")) < 2 << 20, "only the classes");
+        assertTrue(Files.isRegularFile(Packed.only(home.resolve("lib/rocksdb"), ".so")));
     }
 
     /// A file system numbers its files as it likes, even so that a map of them by number has them all in one bin.

@@ -66,6 +66,8 @@ class SysextIT extends OnSystemdMachines {
         machine.shell("systemctl daemon-reload && systemctl start multi-user.target");
 
         machine.await("/usr/lib/muster/bin/etcdctl set /greeting hello", "hello"::equals);
+        GatewayCheck.put(machine);
+        GatewayCheck.get(machine);
         machine.await("curl -s " + token, registered -> registered.contains("http://127.0.0.5:2380"));
         machine.shell("systemctl start etcd fleet");
         machine.await("su core -c 'fleetctl list-machines --no-legend' | wc -l", "1"::equals);

@@ -57,6 +57,9 @@ final class Database implements Backend {
     }
 
     static Database open(Path directory, Mode mode) {
+        if (mode != Mode.READ) {
+            Failures.requireSpace(directory);
+        }
         RocksSettings settings = new RocksSettings(mode);
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Table table : Table.values()) {

@@ -1,6 +1,7 @@
 package io.muster.mvcc.disk;
 
 import io.muster.mvcc.backend.DiskFullException;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -10,6 +11,8 @@ import org.rocksdb.Status;
 
 /// The exceptions of the backend, with messages for the operator.
 final class Failures {
+    private static final long MIN_FREE_BYTES = 1 << 20;
+    private static final String NO_SPACE = "No space left";
     private static final String RESTORE = "replace this member with a new one, or restore a backup";
     private static final String CHECK = "check the disk and the permissions, and that no other process uses it";
 
@@ -25,7 +28,10 @@ final class Failures {
         if (status == null) {
             return unusable(directory, reason, CHECK, e);
         }
-        if (status.getSubCode() == Status.SubCode.NoSpace || reason.contains("Compaction too large")) {
+        // RocksDB drops the subcode when it wraps an error.
+        if (status.getSubCode() == Status.SubCode.NoSpace
+                || reason.contains(NO_SPACE)
+                || reason.contains("Compaction too large")) {
             return full(directory);
         }
         if (reason.contains("does not exist") || reason.contains("No such file")) {
@@ -39,19 +45,24 @@ final class Failures {
         };
     }
 
-    /// Java has only the C library's text for the error, which depends on the locale, so this asks the file system.
     static UncheckedIOException of(Path directory, IOException e) {
-        Path existing = directory.toAbsolutePath();
-        while (existing.getParent() != null && !existing.toFile().exists()) {
-            existing = existing.getParent();
-        }
         if (e instanceof AccessDeniedException) {
             return unusable(directory, e.getMessage() + ": permission denied", CHECK, e);
         }
         String reason = String.valueOf(e.getMessage());
-        return reason.contains("No space left") || existing.toFile().getUsableSpace() == 0
-                ? full(directory)
-                : unusable(directory, reason, CHECK, e);
+        return reason.contains(NO_SPACE) || isFull(directory) ? full(directory) : unusable(directory, reason, CHECK, e);
+    }
+
+    /// Each failed attempt to open a database leaves files, so it is not made without some free space.
+    static void requireSpace(Path directory) {
+        if (isFull(directory)) {
+            throw full(directory);
+        }
+    }
+
+    private static boolean isFull(Path directory) {
+        File file = directory.toFile();
+        return file.getTotalSpace() > 0 && file.getUsableSpace() < MIN_FREE_BYTES;
     }
 
     private static DiskFullException full(Path directory) {
