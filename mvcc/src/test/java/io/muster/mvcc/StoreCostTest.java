@@ -1,0 +1,168 @@
+package io.muster.mvcc;
+
+import static io.muster.mvcc.KvRequests.bytes;
+import static io.muster.mvcc.KvRequests.compact;
+import static io.muster.mvcc.KvRequests.delete;
+import static io.muster.mvcc.KvRequests.ok;
+import static io.muster.mvcc.KvRequests.put;
+import static io.muster.mvcc.KvRequests.range;
+import static io.muster.mvcc.StoreAssertions.assertBelow;
+import static io.muster.mvcc.StoreAssertions.assertBetween;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeRequest.SortOrder;
+import io.muster.grpc.v3.RangeRequest.SortTarget;
+import io.muster.grpc.v3.RangeResponse;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.V3Error;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Counts what requests read and write.
+class StoreCostTest {
+    private static final int KEYS = 2000;
+
+    private final ObservedBackend backend = new ObservedBackend();
+    private final StoreDriver driver = new StoreDriver(new MvccStore(backend));
+
+    @Test
+    void putsNeedNoScanAndOneWritePerEntry() {
+        driver.apply(put("old", "1"));
+        backend.reset();
+        driver.apply(put("old", "2"), put("new", "1"), put("new", "2"));
+        assertEquals(0, backend.scans);
+        assertEquals(1, backend.writes);
+        assertEquals(2, backend.gets, "the new key, and the old value for watchers");
+    }
+
+    @Test
+    void newestKeyNeedsNoScan() {
+        driver.apply(put("a", "1"), put("a", "2"));
+        backend.reset();
+        assertEquals(List.of("a"), driver.keys(range("a", "")));
+        assertEquals(List.of(), driver.keys(range("b", "")));
+        assertEquals(0, backend.scans);
+        assertEquals(3, backend.gets);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void pagedListIsLinearWhileKeysChange(int members) {
+        driver.fill("k", KEYS, "listed");
+        long revision = driver.revision();
+        driver.fill("k", KEYS / 2, "later");
+        driver.apply(delete("k01500", "k01800"));
+        backend.reset();
+        // With several members, this one sees only some of the pages.
+        int pages = 0;
+        for (int first = 0; first < KEYS; first += 20 * members, pages++) {
+            String start = first == 0 ? "k" : "k%05d\0".formatted(first - 1);
+            RangeResponse page = driver.get(range(start, "l").setLimit(20).setRevision(revision));
+            assertEquals(KEYS - first, page.getCount());
+            assertEquals(20, page.getKvsList().size());
+            assertTrue(page.getKvsList().stream().allMatch(kv -> kv.getValue().equals(bytes("listed"))));
+        }
+        assertEquals(20 * pages, backend.valueGets);
+        assertBelow(6 * KEYS, backend.steps);
+    }
+
+    @Test
+    void repeatedCountReadsOnlyTheChanges() {
+        driver.fill("k", KEYS, "v");
+        backend.reset();
+        assertEquals(KEYS, driver.get(range("k", "l").setCountOnly(true)).getCount());
+        assertEquals(0, backend.valueGets);
+
+        driver.apply(put("k-new", ""), put("other", ""), put("k00007", ""), delete("k00001", "k00004"));
+        backend.reset();
+        assertEquals(KEYS - 2, driver.get(range("k", "l").setLimit(1)).getCount());
+        assertBelow(20, backend.steps);
+
+        driver.apply(delete("k00010", ""), put("other", ""), put("other", ""));
+        driver.apply(compact(driver.revision()));
+        driver.purge();
+        assertEquals(KEYS - 3, driver.get(range("k", "l").setLimit(1)).getCount());
+    }
+
+    @Test
+    void hotKeyDoesNotSlowRanges() {
+        driver.apply(put("a", ""), put("z", ""));
+        for (int i = 0; i < KEYS; i++) {
+            driver.apply(put("hot", "v" + i));
+        }
+        backend.reset();
+        assertEquals(List.of("a", "hot", "z"), driver.keys(range("a", "\0")));
+        RangeResponse past = driver.get(range("a", "\0").setRevision(1004));
+        assertEquals(bytes("v1000"), past.getKvs(1).getValue());
+        assertEquals(
+                past.getKvs(1), driver.get(range("hot", "").setRevision(1004)).getKvs(0));
+        assertBelow(20, backend.steps);
+    }
+
+    @Test
+    void sortedRangeHoldsAndLoadsOnlyWhatItReturns() {
+        driver.fill("k", KEYS, "v".repeat(100));
+        driver.apply(put("k00500", "w"));
+        backend.reset();
+        var asked = new AtomicLong();
+        RangeRequest.Builder request = range("k", "l").setLimit(2).setSortOrder(SortOrder.DESCEND);
+        for (SortTarget target : new SortTarget[] {SortTarget.MOD, SortTarget.VALUE}) {
+            RangeResponse response = ok(driver.range(request.setSortTarget(target), bytes -> {
+                asked.addAndGet(bytes);
+                return null;
+            }));
+            assertEquals(bytes("k00500"), response.getKvs(0).getKey());
+            assertEquals(target == SortTarget.MOD ? 2 : 2 + KEYS, backend.valueGets);
+        }
+        assertBetween(200L, 2000L, asked.get());
+    }
+
+    @Test
+    void rangeBeyondItsMemoryLoadsNoValue() {
+        driver.fill("k", 100, "v".repeat(10_000));
+        backend.reset();
+        var asked = new AtomicLong();
+        assertEquals(
+                V3Error.TOO_MANY_REQUESTS.result(),
+                driver.range(
+                        range("k", "l"), bytes -> asked.addAndGet(bytes) > 500_000 ? V3Error.TOO_MANY_REQUESTS : null));
+        assertEquals(0, backend.valueGets);
+    }
+
+    @Test
+    void compactionIsShortAndPurgeReadsOnlyNewChanges() {
+        driver.fill("k", KEYS, "1");
+        driver.fill("k", KEYS, "2");
+        driver.apply(put("a", "1"));
+        backend.reset();
+        driver.apply(compact(driver.revision()));
+        assertBelow(3, backend.steps + backend.gets);
+        assertTrue(driver.purge() > 3);
+
+        driver.apply(put("a", "2"));
+        driver.apply(compact(driver.revision()));
+        backend.reset();
+        driver.purge();
+        assertBelow(5, backend.steps);
+
+        backend.reset();
+        assertFalse(driver.store.purge());
+        assertEquals(0, backend.scans + backend.gets + backend.writes);
+    }
+
+    @Test
+    void pageWithoutEventsDoesBoundedWork() {
+        for (int i = 0; i < 3; i++) {
+            driver.fill("k".repeat(20_000), 60, "");
+        }
+        var page = ok(driver.read(view -> view.events(KeyRange.single(bytes("other")), 1, 0, true, Long.MAX_VALUE)));
+        assertEquals(List.of(), page.revisions());
+        assertEquals(3, page.nextRevision());
+    }
+}
