@@ -120,3 +120,53 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="MembersDiverged",reason="history"}', value: 1}
+
+  - name: v3 data that approaches the quota, raises an alarm and is compacted
+    interval: 1m
+    input_series:
+      - {series: 'etcd_mvcc_db_total_size_in_use_in_bytes{job="muster",instance="a"}', values: 70x9 90x19 10x10}
+      - {series: 'etcd_server_quota_backend_bytes{job="muster",instance="a"}', values: 100x40}
+      - {series: 'muster_alarms{job="muster",instance="a",alarm="NOSPACE"}', values: 0x19 1x9 0x10}
+      - {series: 'muster_alarms{job="muster",instance="a",alarm="CORRUPT"}', values: 0x40}
+    promql_expr_test:
+      - {expr: &alarms 'count by (alertname, alarm) (ALERTS{alertstate="firing"})', eval_time: 14m, exp_samples: []}
+      - expr: *alarms
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuotaNearlyFull"}', value: 1}
+          - {labels: '{alertname="AlarmActive",alarm="NOSPACE"}', value: 1}
+      - {expr: *alarms, eval_time: 30m, exp_samples: []}
+
+  - name: history that grows in one cluster and is compacted in another
+    interval: 1m
+    input_series:
+      - {series: 'etcd_debugging_mvcc_current_revision{job="growing",instance="a"}', values: 2000000+1000x70}
+      - {series: 'etcd_debugging_mvcc_compact_revision{job="growing",instance="a"}', values: 0x70}
+      - {series: 'etcd_debugging_mvcc_current_revision{job="compacted",instance="b"}', values: 2000000+1000x70}
+      - {series: 'etcd_debugging_mvcc_compact_revision{job="compacted",instance="b"}', values: 1990000+1000x70}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 61m
+        exp_samples:
+          - {labels: '{alertname="HistoryNotCompacted",job="growing"}', value: 1}
+
+  - name: server errors on a, clients' errors and ended streams on b, and a learner c that rejects calls
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_is_learner{job="muster",instance="a"}', values: 0x70}
+      - {series: 'etcd_server_is_learner{job="muster",instance="b"}', values: 0x70}
+      - {series: 'etcd_server_is_learner{job="muster",instance="c"}', values: 1x70}
+      - {series: 'grpc_server_handled_total{job="muster",instance="a",grpc_type="unary",grpc_code="OK"}', values: 0+90x70}
+      - {series: 'grpc_server_handled_total{job="muster",instance="a",grpc_type="unary",grpc_code="Unavailable"}', values: 0+10x30 300x39}
+      - {series: 'grpc_server_handled_total{job="muster",instance="b",grpc_type="unary",grpc_code="NotFound"}', values: 0+10x70}
+      - {series: 'grpc_server_handled_total{job="muster",instance="b",grpc_type="bidi_stream",grpc_code="Unavailable"}', values: 0+10x70}
+      - {series: 'grpc_server_handled_total{job="muster",instance="c",grpc_type="unary",grpc_code="Unavailable"}', values: 0+10x70}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="V3CallsFailing",instance="a"}', value: 1}
+      - expr: *firing
+        eval_time: 61m
+        exp_samples:
+          - {labels: '{alertname="LearnerNotPromoted",instance="c"}', value: 1}

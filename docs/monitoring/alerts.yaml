@@ -67,6 +67,41 @@ groups:
         annotations:
           summary: "Writes through {{ $labels.instance }} are timing out"
           action: "Check WAL fsync latency (etcd_disk_wal_fsync_duration_seconds_max) and network latency."
+      - alert: AlarmActive
+        expr: max by (job, alarm) (muster_alarms) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} rejects v3 writes because of a {{ $labels.alarm }} alarm"
+          action: "For NOSPACE, delete keys and compact, or raise --quota-backend-bytes. Then run etcdctl alarm disarm."
+      - alert: QuotaNearlyFull
+        expr: etcd_mvcc_db_total_size_in_use_in_bytes / etcd_server_quota_backend_bytes > 0.8
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "v3 data uses {{ $value | humanizePercentage }} of the quota or disk on {{ $labels.instance }}"
+          action: "Delete keys and compact the history, or raise --quota-backend-bytes."
+      - alert: HistoryNotCompacted
+        expr: max by (job) (etcd_debugging_mvcc_current_revision - etcd_debugging_mvcc_compact_revision) > 1e6
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} keeps {{ $value | humanize }} revisions of v3 history"
+          action: "Set --auto-compaction-retention, or run etcdctl compaction."
+      # Streams are left out, because they normally end with an error.
+      - alert: V3CallsFailing
+        expr: sum by (job, instance) (rate(grpc_server_handled_total{grpc_type="unary", grpc_code=~"Internal|Unavailable|DataLoss|DeadlineExceeded|ResourceExhausted"}[5m])) / sum by (job, instance) (rate(grpc_server_handled_total{grpc_type="unary"}[5m])) > 0.05 and on (job, instance) etcd_server_is_learner == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the v3 calls to {{ $labels.instance }} fail"
+          action: "Check the errors in etcdctl endpoint status, muster_limit_refused_total and the member's log."
+      - alert: LearnerNotPromoted
+        expr: etcd_server_is_learner == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has been a learner for an hour and adds no fault tolerance"
+          action: "Run etcdctl member promote, or remove the member."
       - alert: MachineDidNotReturn
         expr: max by (job, group) (muster_reboot_lock_holder_age_seconds) > 1800
         labels: {severity: warning}

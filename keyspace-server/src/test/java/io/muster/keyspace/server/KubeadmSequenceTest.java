@@ -95,6 +95,18 @@ class KubeadmSequenceTest {
     }
 
     @Test
+    void absentLearnerBlocksNoReboot() throws Exception {
+        call(one, "cluster/member/add", "{\"peerURLs\":[\"" + two.peerUrl() + "\"],\"isLearner\":true}");
+
+        HttpResponse<String> lock = servers.send(HttpRequest.newBuilder(URI.create(one.clientUrl() + "/v1/pre-reboot"))
+                .header("fleet-lock-protocol", "true")
+                .POST(HttpRequest.BodyPublishers.ofString("{\"client_params\":{\"id\":\"a\",\"group\":\"default\"}}"))
+                .build());
+
+        assertEquals(200, lock.statusCode(), lock.body());
+    }
+
+    @Test
     void alarmsFailTheProbesAsInEtcd() throws Exception {
         call(one, "maintenance/alarm", "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\",\"memberID\":\"1\"}");
 

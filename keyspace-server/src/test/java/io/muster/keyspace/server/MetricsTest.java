@@ -62,7 +62,7 @@ class MetricsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"alerts.yaml, 9", "dashboard.json, 8"})
+    @CsvSource({"alerts.yaml, 14", "dashboard.json, 16"})
     void alertsAndDashboardAskForWhatIsThere(String file, int expressions) throws Exception {
         http.send(
                 HttpRequest.newBuilder(URI.create(URL + port + "/v2/keys" + RebootLock.ALL.path() + "/semaphore"))
@@ -70,6 +70,11 @@ class MetricsTest {
                         .PUT(BodyPublishers.ofString("value={\"semaphore\":0,\"max\":1,\"holders\":[\"m1\"]}"))
                         .build(),
                 BodyHandlers.discarding());
+        HttpRequest v3 = HttpRequest.newBuilder(URI.create(URL + port + "/v3/kv/put"))
+                .POST(BodyPublishers.ofString("{\"key\":\"YQ==\"}"))
+                .build();
+        Eventually.await(
+                "a v3 write", () -> http.send(v3, BodyHandlers.discarding()).statusCode() == 200);
         // Metrics about peers need a peer.
         http.send(
                 HttpRequest.newBuilder(URI.create(URL + port + "/v2/members"))
@@ -87,7 +92,7 @@ class MetricsTest {
 
         assertTrue(asked.size() >= expressions, asked.toString());
         for (String expression : asked) {
-            List<String> names = Pattern.compile("\\b(etcd|muster|process)_\\w+")
+            List<String> names = Pattern.compile("\\b(etcd|muster|process|grpc_server)_\\w+")
                     .matcher(expression)
                     .results()
                     .map(MatchResult::group)

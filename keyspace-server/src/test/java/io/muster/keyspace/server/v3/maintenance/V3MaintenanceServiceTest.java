@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.grpc.v3.AlarmMember;
 import io.muster.grpc.v3.AlarmRequest;
 import io.muster.grpc.v3.AlarmRequest.AlarmAction;
@@ -31,12 +32,23 @@ import io.muster.grpc.v3.SnapshotRequest;
 import io.muster.grpc.v3.SnapshotResponse;
 import io.muster.grpc.v3.StatusRequest;
 import io.muster.grpc.v3.StatusResponse;
+import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.server.raft.DiskReport;
+import io.muster.keyspace.server.raft.Divergence;
+import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.TestClient;
 import io.muster.keyspace.server.v3.V3Cluster;
+import io.muster.keyspace.server.v3.V3Runtime;
+import io.muster.keyspace.server.v3.call.V3Settings;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +100,8 @@ class V3MaintenanceServiceTest {
                     .orElseThrow();
             assertEquals(V3Error.Code.UNIMPLEMENTED, snapshot.code());
             assertTrue(snapshot.text().contains("etcdctl snapshot save"), snapshot.text());
+
+            assertTroubleIsReported(cluster.members().member(1));
         }
     }
 
@@ -134,6 +148,32 @@ class V3MaintenanceServiceTest {
                     alone.call(MemberListRequest.getDefaultInstance(), MemberListResponse.class)
                             .getMembersCount());
             assertHealthy(alone);
+        }
+    }
+
+    private static void assertTroubleIsReported(MemberView real) {
+        var full = new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: no space left", 0);
+        var diverged = new Divergence(Set.of(2L), Set.of(), false);
+        var stall = new AtomicReference<>(Duration.ZERO);
+        var troubled = (MemberView) Proxy.newProxyInstance(
+                MemberView.class.getClassLoader(),
+                new Class<?>[] {MemberView.class},
+                (_, method, arguments) -> switch (method.getName()) {
+                    case "disk" -> new DiskReport(Duration.ZERO, 0, full);
+                    case "divergence" -> diverged;
+                    case "engineStall" -> stall.get();
+                    default -> method.invoke(real, arguments);
+                });
+        try (var runtime = new V3Runtime(troubled, V3Settings.DEFAULT, new SimpleMeterRegistry())) {
+            var client = new TestClient(runtime.dispatcher());
+            assertEquals(
+                    List.of(full.cause(), diverged.trouble()), status(client).getErrorsList());
+
+            var watch = client.open(HealthCheckRequest.class, HealthCheckResponse.class);
+            watch.request(HealthCheckRequest.getDefaultInstance());
+            assertEquals(ServingStatus.SERVING, watch.next().getStatus());
+            stall.set(MemberView.STALL_MAX);
+            assertEquals(ServingStatus.NOT_SERVING, watch.next().getStatus());
         }
     }
 
