@@ -99,7 +99,8 @@ final class MemberParts {
                 this.settings.maxClusterVersion() < V3Log.CLUSTER_VERSION ? 0 : 2 * election.toNanos(),
                 () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
                 new DigestLog(),
-                new CompletableFuture<>()));
+                new CompletableFuture<>(),
+                meters));
         state.connect(history, v3);
         this.checks = new DataChecks(
                 this.settings.checks(),

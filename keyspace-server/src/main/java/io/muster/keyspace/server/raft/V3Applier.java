@@ -1,9 +1,11 @@
 package io.muster.keyspace.server.raft;
 
+import io.micrometer.core.instrument.Timer;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.process.DurationHistogram;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Mark;
@@ -12,12 +14,14 @@ import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -34,6 +38,7 @@ final class V3Applier {
     private final V3Data data;
     private final V3Jobs jobs;
     private final V3Waiters waiters;
+    private final Timer commits;
     private final List<V3Log.Listener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong backlog = new AtomicLong();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
@@ -48,6 +53,12 @@ final class V3Applier {
         this.jobs = new V3Jobs(scheduler.newLoop("v3-apply", setup.engine()::halt));
         this.lastQueued = data.state().appliedIndex();
         this.waiters = new V3Waiters(scheduler, setup.patienceNanos(), lastQueued);
+        this.commits = DurationHistogram.histogram(
+                        "etcd_disk_backend_commit_duration",
+                        "Time to apply an entry to the v3 store.",
+                        Duration.ofMillis(1),
+                        14)
+                .register(setup.meters());
     }
 
     V3Data data() {
@@ -177,7 +188,9 @@ final class V3Applier {
     private void applyNow(V3Entry entry, List<CompletableFuture<Object>> results, boolean replaying) {
         setup.inUse().complete(null);
         long compacted = data.state().compactRevision();
+        long start = setup.machine().scheduler().nanoTime();
         Applied applied = data.apply(entry);
+        commits.record(setup.machine().scheduler().nanoTime() - start, TimeUnit.NANOSECONDS);
         MvccState state = data.state();
         recordDigest(state);
         for (V3Log.Listener listener : listeners) {

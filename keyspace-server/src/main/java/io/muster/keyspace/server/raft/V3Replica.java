@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.Storage;
@@ -43,7 +44,8 @@ final class V3Replica {
             long raiseNanos,
             Supplier<Instant> now,
             DigestLog digests,
-            CompletableFuture<Void> inUse) {}
+            CompletableFuture<Void> inUse,
+            MeterRegistry meters) {}
 
     V3Replica(Setup setup) {
         this.setup = setup;

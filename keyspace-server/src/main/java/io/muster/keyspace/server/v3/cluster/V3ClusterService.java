@@ -21,6 +21,7 @@ import io.muster.keyspace.server.api.PeerUrlCheck;
 import io.muster.keyspace.server.bootstrap.MemberIds;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.call.Requires;
+import io.muster.keyspace.server.v3.call.V3Call;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Service;
@@ -58,26 +59,27 @@ public final class V3ClusterService implements V3Service {
                         MemberAddRequest.getDefaultInstance(),
                         MemberAddResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (request, _) ->
-                                checked(request.getPeerURLsList()).then(urls -> add(urls, request.getIsLearner()))),
+                        (request, call) -> checked(request.getPeerURLsList())
+                                .then(urls -> add(urls, request.getIsLearner(), call))),
                 new V3Method.Unary<>(
                         SERVICE + "MemberUpdate",
                         MemberUpdateRequest.getDefaultInstance(),
                         MemberUpdateResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (request, _) -> checked(request.getPeerURLsList()).then(urls -> update(request.getID(), urls))),
+                        (request, call) ->
+                                checked(request.getPeerURLsList()).then(urls -> update(request.getID(), urls, call))),
                 new V3Method.Unary<>(
                         SERVICE + "MemberRemove",
                         MemberRemoveRequest.getDefaultInstance(),
                         MemberRemoveResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (request, _) -> remove(request.getID())),
+                        (request, call) -> remove(request.getID(), call)),
                 new V3Method.Unary<>(
                         SERVICE + "MemberPromote",
                         MemberPromoteRequest.getDefaultInstance(),
                         MemberPromoteResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (request, _) -> promote(request.getID())));
+                        (request, call) -> promote(request.getID(), call)));
     }
 
     private CompletableFuture<Result<MemberListResponse>> list(MemberListRequest request) {
@@ -94,7 +96,7 @@ public final class V3ClusterService implements V3Service {
                 .build()));
     }
 
-    private CompletableFuture<Result<MemberAddResponse>> add(List<String> urls, boolean learner) {
+    private CompletableFuture<Result<MemberAddResponse>> add(List<String> urls, boolean learner, V3Call call) {
         // etcd takes the time in seconds, and so refuses a member that is removed and added within one.
         long id = MemberIds.member(urls, Long.toString(context.scheduler().random()));
         MemberInfo added = new MemberInfo(id, "", urls, List.of(), learner);
@@ -102,7 +104,8 @@ public final class V3ClusterService implements V3Service {
                         learner
                                 ? new MemberChange.AddLearner(
                                         added, context.settings().maxLearners())
-                                : new MemberChange.Add(added))
+                                : new MemberChange.Add(added),
+                        call)
                 .thenApply(result -> result.map(members -> MemberAddResponse.newBuilder()
                         .setHeader(context.header(0))
                         .setMember(message(added))
@@ -110,8 +113,8 @@ public final class V3ClusterService implements V3Service {
                         .build()));
     }
 
-    private CompletableFuture<Result<MemberUpdateResponse>> update(long id, List<String> urls) {
-        return change(new MemberChange.Move(id, urls))
+    private CompletableFuture<Result<MemberUpdateResponse>> update(long id, List<String> urls, V3Call call) {
+        return change(new MemberChange.Move(id, urls), call)
                 .thenApply(result -> result.map(members -> MemberUpdateResponse.newBuilder()
                         .setHeader(context.header(0))
                         .addAllMembers(members)
@@ -119,8 +122,8 @@ public final class V3ClusterService implements V3Service {
     }
 
     // A member may be notified of its own removal before it has applied it.
-    private CompletableFuture<Result<MemberRemoveResponse>> remove(long id) {
-        return change(new MemberChange.Remove(id))
+    private CompletableFuture<Result<MemberRemoveResponse>> remove(long id, V3Call call) {
+        return change(new MemberChange.Remove(id), call)
                 .thenApply(result -> result.map(members -> MemberRemoveResponse.newBuilder()
                         .setHeader(context.header(0))
                         .addAllMembers(members.stream()
@@ -129,8 +132,8 @@ public final class V3ClusterService implements V3Service {
                         .build()));
     }
 
-    private CompletableFuture<Result<MemberPromoteResponse>> promote(long id) {
-        return change(new MemberChange.Promote(id)).thenApply(result -> {
+    private CompletableFuture<Result<MemberPromoteResponse>> promote(long id, V3Call call) {
+        return change(new MemberChange.Promote(id), call).thenApply(result -> {
             count(result);
             return result.map(members -> MemberPromoteResponse.newBuilder()
                     .setHeader(context.header(0))
@@ -151,8 +154,19 @@ public final class V3ClusterService implements V3Service {
         }
     }
 
-    private CompletableFuture<Result<List<Member>>> change(MemberChange change) {
-        return context.member().change(change).thenApply(outcome -> MemberErrors.ofChange(outcome, this::members));
+    // The log does not check who changes members, and a member that had no leader may have admitted the call by
+    // outdated permissions.
+    private CompletableFuture<Result<List<Member>>> change(MemberChange change, V3Call call) {
+        return context.log()
+                .linearize()
+                .thenCompose(current -> current.then(_ -> {
+                    V3Error denied = context.check(call.identity(), Requires.ROOT);
+                    return denied != null
+                            ? completedFuture(denied.<List<Member>>result())
+                            : context.member()
+                                    .change(change)
+                                    .thenApply(outcome -> MemberErrors.ofChange(outcome, this::members));
+                }));
     }
 
     private List<Member> members() {
