@@ -17,6 +17,7 @@ import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
+import io.muster.keyspace.server.process.EtcdMeterNames;
 import io.muster.keyspace.server.process.LeveledLogs;
 import io.muster.keyspace.server.process.LogOutputs;
 import io.muster.keyspace.server.process.OffsetClock;
@@ -99,6 +100,7 @@ public final class KeyspaceServer implements RunningServer {
                         membership.self().hexId(),
                         Long.toHexString(membership.clusterId()));
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        meters.config().namingConvention(new EtcdMeterNames());
         String origin = origin(config);
         Member member = startMember(config, membership, tls, written, meters);
         ForcedStartMark.update(config.dataDir(), config.forceNewCluster());

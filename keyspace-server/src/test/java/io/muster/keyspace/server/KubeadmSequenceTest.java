@@ -37,7 +37,7 @@ class KubeadmSequenceTest {
         servers = new Servers(root);
         one = servers.place("one");
         two = servers.place("two");
-        first = servers.start(one, "--initial-cluster=" + one.listed(), PATIENT);
+        first = servers.start(one, "--initial-cluster=" + one.listed(), "--fleet-lock", PATIENT);
         Eventually.await(
                 "a write", () -> post(one, "kv/put", "{\"key\":\"YQ==\"}").statusCode() == 200);
     }
