@@ -1,5 +1,6 @@
 package io.muster.mvcc.disk;
 
+import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.File;
 import java.io.IOException;
@@ -19,7 +20,7 @@ final class Failures {
     private Failures() {}
 
     static IllegalStateException closed() {
-        return new IllegalStateException("the v3 store is closed");
+        return new BackendClosedException();
     }
 
     static RuntimeException of(Path directory, RocksDBException e) {

@@ -136,7 +136,7 @@ public final class MemoryBackend implements Backend {
 
     private void requireOpen() {
         if (closed) {
-            throw new IllegalStateException("the v3 store is closed");
+            throw new BackendClosedException();
         }
     }
 

@@ -18,24 +18,10 @@ final class KeyRequests {
     /// Leases have the IDs from 1 up to this.
     static final int LEASES = 5;
 
-    // As Latin-1: prefixes of each other, and the bytes that key encodings escape.
-    private static final List<String> KEYS = List.of(
-            "a",
-            "a\0",
-            "a\0\0",
-            "a\0b",
-            "a\1",
-            "aa",
-            "ab",
-            "a\377",
-            "b",
-            "b/",
-            "b/1",
-            "b/2",
-            "c",
-            "\0",
-            "\377",
-            "\377\377");
+    // As Latin-1: prefixes of each other, and the bytes that key encodings escape. With more than 12 keys, etcd's sort
+    // would leave equal versions or values in an unspecified order.
+    private static final List<String> KEYS =
+            List.of("a", "a\0", "a\0\0", "a\0b", "a\1", "ab", "a\377", "b", "b/1", "\0", "\377", "\377\377");
 
     private final Random random;
     private long revision = 1;

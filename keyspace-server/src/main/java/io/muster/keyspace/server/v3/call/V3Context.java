@@ -16,6 +16,7 @@ import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
+import io.muster.mvcc.backend.BackendClosedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -34,6 +35,9 @@ public record V3Context(
         MeterRegistry meters) {
     /// The identity of the member's own commands.
     public static final Identity MEMBER = Identity.newBuilder().setRoot(true).build();
+
+    private static final V3Error STORE_CLOSED =
+            new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
 
     public ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder()
@@ -99,6 +103,8 @@ public record V3Context(
                         ready -> ready.flatMap(_ -> {
                             try (MvccView view = log.view()) {
                                 return query.apply(view);
+                            } catch (BackendClosedException e) {
+                                return STORE_CLOSED.result();
                             }
                         }),
                         readers);
