@@ -81,6 +81,7 @@ final class CommandRights {
     private boolean mayWriteKeysOf(long lease) {
         return lease == 0
                 || !checkedLeases.add(lease)
-                || Leases.keys(tables, lease).stream().allMatch(key -> keys.mayWrite(KeyRange.single(key)));
+                || Leases.everyChunk(
+                        tables, lease, chunk -> chunk.stream().allMatch(key -> keys.mayWrite(KeyRange.single(key))));
     }
 }

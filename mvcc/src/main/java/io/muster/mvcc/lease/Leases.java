@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The leases in [Table#LEASES]. They have no deadline here: the leader measures their time and reports it in the log.
@@ -32,6 +33,7 @@ public final class Leases {
     private static final byte KEYS = 3;
 
     private static final byte[] NOTHING = {};
+    private static final int CHUNK_BYTES = 128 << 10;
 
     private Leases() {}
 
@@ -75,13 +77,28 @@ public final class Leases {
 
     /// The keys of a lease, ascending.
     public static List<ByteString> keys(TableReader tables, long id) {
-        byte[] prefix = row(KEYS, id);
+        return keys(tables, id, ByteString.EMPTY, Long.MAX_VALUE);
+    }
+
+    /// Visits the keys of a lease in ascending chunks, with no cursor open, until the visitor returns false. Applying a
+    /// command must not hold all of them.
+    public static boolean everyChunk(TableReader tables, long id, Predicate<List<ByteString>> visitor) {
+        List<ByteString> chunk = keys(tables, id, ByteString.EMPTY, CHUNK_BYTES);
+        while (!chunk.isEmpty() && visitor.test(chunk)) {
+            chunk = keys(tables, id, chunk.getLast().concat(ByteString.copyFrom(new byte[1])), CHUNK_BYTES);
+        }
+        return chunk.isEmpty();
+    }
+
+    private static List<ByteString> keys(TableReader tables, long id, ByteString from, long maxBytes) {
+        int prefix = row(KEYS, id).length;
         List<ByteString> keys = new ArrayList<>();
         // IDs are ordered as unsigned numbers, so -1 is the last.
-        try (Cursor rows = tables.scan(Table.LEASES, prefix, id == -1 ? null : row(KEYS, id + 1))) {
-            while (rows.next()) {
+        try (Cursor rows = tables.scan(Table.LEASES, keyRow(id, from), id == -1 ? null : row(KEYS, id + 1))) {
+            for (long bytes = 0; bytes < maxBytes && rows.next(); ) {
                 byte[] row = rows.key();
-                keys.add(ByteString.copyFrom(row, prefix.length, row.length - prefix.length));
+                keys.add(ByteString.copyFrom(row, prefix, row.length - prefix));
+                bytes += row.length;
             }
         }
         return keys;
@@ -97,7 +114,7 @@ public final class Leases {
 
     /// Applies a command.
     ///
-    /// @param deleteKeys deletes existing keys at one new revision, and detaches them
+    /// @param deleteKeys deletes existing keys and detaches them; all of its calls share one new revision
     /// @return a response without a header
     public static Result<Message> apply(
             LeaseCommand command, Instant time, Overlay tables, Consumer<List<ByteString>> deleteKeys) {
@@ -152,10 +169,10 @@ public final class Leases {
         if (lease == null) {
             return V3Error.LEASE_NOT_FOUND.result();
         }
-        List<ByteString> keys = keys(tables, lease.getId());
-        if (!keys.isEmpty()) {
+        everyChunk(tables, lease.getId(), keys -> {
             deleteKeys.accept(keys);
-        }
+            return true;
+        });
         tables.delete(Table.LEASES, row(BY_ID, lease.getId()));
         tables.delete(Table.LEASES, row(BY_STAMP, lease.getStamp()));
         Totals totals = totals(tables);
