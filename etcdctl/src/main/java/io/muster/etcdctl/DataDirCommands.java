@@ -1,5 +1,7 @@
 package io.muster.etcdctl;
 
+import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.server.log.UnusableDataDir;
@@ -36,8 +38,7 @@ final class DataDirCommands {
     /// `backup`: writes the content of one directory as that of a new cluster's only member.
     ExitCode backUp(DataDirPaths from, DataDirPaths to) throws CommandFailure {
         try {
-            Backup backup = Backup.of(from.data(), from.wal(), to.data());
-            begin(NewCluster.alone(backup), to, backup.image(), OptionalLong.empty());
+            Backup backup = Backup.copy(from.data(), from.wal(), to.data(), (read, v3) -> begin(NewCluster.alone(read), to, read.image(), v3, OptionalLong.empty()));
             warnOfV3(backup);
             backup.closedBecause()
                     .ifPresent(reason -> terminal.printError(
@@ -70,9 +71,9 @@ final class DataDirCommands {
     /// `snapshot restore`.
     ///
     /// @param bump the value of `--bump-revision`
-    ExitCode restore(NewCluster cluster, DataDirPaths to, StoreImage image, OptionalLong bump) throws CommandFailure {
+    ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump) throws CommandFailure {
         try {
-            begin(cluster, to, image, bump);
+            begin(cluster, to, file.image(), file.v3().map(V3Dump::of).orElse(null), bump);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -84,10 +85,11 @@ final class DataDirCommands {
         backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
     }
 
-    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, OptionalLong bump) throws IOException {
+    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump) throws IOException {
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
-        cluster.begin(to.data(), to.wal(), bumped);
+        cluster.begin(to.data(), to.wal(), bumped, v3 == null ? null : v3.bumpedBy(bump.orElse(0)));
         terminal.printLine(to.data() + " holds the keyspace as of index " + Long.toUnsignedString(image.index())
+                + (v3 == null ? "" : " and " + v3.keys() + " v3 keys as of revision " + v3.revision())
                 + " for member " + cluster.self().hexId() + " ("
                 + cluster.self().name() + ") of the new cluster "
                 + Long.toHexString(cluster.clusterId()));

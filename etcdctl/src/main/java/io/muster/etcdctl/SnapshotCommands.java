@@ -42,10 +42,10 @@ final class SnapshotCommands {
 
     private SnapshotCommands() {}
 
-    /// The current content of a member's store.
+    /// The current content of a member's v2 store.
     static SnapshotFile.Content fetch(Cluster cluster) throws CommandFailure {
         BytesInMemory bytes = new BytesInMemory();
-        download(cluster, bytes::emptied);
+        download(cluster, "?v3=false", bytes::emptied);
         return parse(bytes, sender(cluster), SnapshotFile::read);
     }
 
@@ -53,10 +53,10 @@ final class SnapshotCommands {
         return "what " + cluster.list(",") + " sent";
     }
 
-    private static void download(Cluster cluster, Supplier<OutputStream> target) throws CommandFailure {
+    private static void download(Cluster cluster, String query, Supplier<OutputStream> target) throws CommandFailure {
         HttpResponse reply;
         try {
-            reply = cluster.download("/v2/snapshot", target);
+            reply = cluster.download("/v2/snapshot" + query, target);
         } catch (ClusterUnavailable e) {
             throw e.asError(ExitCode.BAD_ARGUMENTS);
         }
@@ -75,7 +75,7 @@ final class SnapshotCommands {
             Files.deleteIfExists(part);
             try (FileChannel channel = FileChannel.open(part, Set.of(CREATE_NEW, READ, WRITE), FOR_OWNER_ALONE)) {
                 BytesInFile bytes = new BytesInFile(channel, new FileProgress(name, terminal));
-                download(cluster, bytes::emptied);
+                download(cluster, "", bytes::emptied);
                 var _ = parse(bytes, sender(cluster), SnapshotFile::check);
                 channel.force(true);
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
@@ -91,6 +91,10 @@ final class SnapshotCommands {
         return ExitCode.OK;
     }
 
+    private interface Parser<T> {
+        T apply(SnapshotFile.Bytes bytes) throws CommandFailure;
+    }
+
     private record Status(SnapshotFile.Content content, long size) {}
 
     static ExitCode status(String name, String format, Terminal terminal) throws CommandFailure {
@@ -98,21 +102,23 @@ final class SnapshotCommands {
                 read(name, terminal, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
         SnapshotFile.Content content = status.content();
         String hash = Integer.toHexString(content.hash());
-        String revision = Long.toUnsignedString(content.image().index());
-        List<String> row = List.of(hash, revision, String.valueOf(content.keys()), humanSize(status.size()));
+        long index = content.v3().map(v3 -> v3.copy().revision()).orElse(content.image().index());
+        long keys = content.keys() + content.v3().map(v3 -> v3.copy().keys()).orElse(0L);
+        String revision = Long.toUnsignedString(index);
+        List<String> row = List.of(hash, revision, String.valueOf(keys), humanSize(status.size()));
         terminal.printLine(
                 switch (format) {
                     case "simple" -> String.join(", ", row);
                     case "json" -> {
                         JsonWriter json = new JsonWriter().open();
                         json.member("hash", Integer.toUnsignedLong(content.hash()));
-                        json.unsigned("revision", content.image().index());
-                        json.member("totalKey", content.keys()).member("totalSize", status.size());
+                        json.unsigned("revision", index);
+                        json.member("totalKey", keys).member("totalSize", status.size());
                         yield new String(json.close().toByteArray(), StandardCharsets.UTF_8);
                     }
                     case "fields" ->
                         "\"Hash\" : " + Integer.toUnsignedLong(content.hash()) + "\n\"Revision\" : " + revision
-                                + "\n\"Keys\" : " + content.keys() + "\n\"Size\" : " + status.size();
+                                + "\n\"Keys\" : " + keys + "\n\"Size\" : " + status.size();
                     case "table" -> V3Table.of(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"), List.of(row));
                     default -> throw fault("no such format: " + format + "; give simple, json, table or fields");
                 });
@@ -129,14 +135,17 @@ final class SnapshotCommands {
             DataDirCommands.DataDirPaths to,
             Terminal terminal)
             throws CommandFailure {
-        SnapshotFile.Content content = read(name, terminal, SnapshotFile::read);
+        // The v3 store is copied from the open file.
+        return read(name, terminal, bytes -> {
+        SnapshotFile.Content content = SnapshotFile.read(bytes);
         try {
             NewCluster cluster =
                     NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
-            return new DataDirCommands(terminal).restore(cluster, to, content.image(), bump);
+            return new DataDirCommands(terminal).restore(cluster, to, content, bump);
         } catch (IllegalArgumentException e) {
             throw fault(String.valueOf(e.getMessage()));
         }
+        });
     }
 
     /// Fails, naming the content, when the file is etcd's v3 store.
@@ -148,7 +157,7 @@ final class SnapshotCommands {
         }
     }
 
-    private static <T> T read(String name, Terminal terminal, Function<SnapshotFile.Bytes, T> parser)
+    private static <T> T read(String name, Terminal terminal, Parser<T> parser)
             throws CommandFailure {
         Path file = Path.of(name);
         try {
@@ -169,7 +178,7 @@ final class SnapshotCommands {
         }
     }
 
-    private static <T> T parse(SnapshotFile.Bytes bytes, String name, Function<SnapshotFile.Bytes, T> parser)
+    private static <T> T parse(SnapshotFile.Bytes bytes, String name, Parser<T> parser)
             throws CommandFailure {
         try {
             return parser.apply(bytes);

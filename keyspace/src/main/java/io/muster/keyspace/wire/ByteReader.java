@@ -169,6 +169,11 @@ final class ByteReader {
         return (int) size;
     }
 
+    /// The number of bytes read so far.
+    long position() {
+        return before + at;
+    }
+
     private long left() {
         return length - before - at;
     }

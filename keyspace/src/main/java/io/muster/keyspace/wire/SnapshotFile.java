@@ -1,5 +1,7 @@
 package io.muster.keyspace.wire;
 
+import java.util.Arrays;
+import java.util.Optional;
 import io.muster.keyspace.store.StoreImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,9 +11,11 @@ import java.security.NoSuchAlgorithmException;
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
 /// format, the bytes of [SnapshotCodec], and the SHA-256 of everything before. So a truncated file is
 /// detected. Format 2 has a text before the store, which describes the etcd that the data comes from.
+/// Format 3 has that text too, and then both stores in the layout of [V3Header].
 public final class SnapshotFile {
     private static final byte[] BEGINNING = "MUSTSNP1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] WITH_ORIGIN = "MUSTSNP2".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] WITH_V3 = "MUSTSNP3".getBytes(StandardCharsets.US_ASCII);
     private static final int DIGEST = 32;
     private static final int PIECE = 1 << 16;
 
@@ -22,7 +26,13 @@ public final class SnapshotFile {
     /// @param hash the first four bytes of the checksum
     /// @param keys the number of keys, including directories and hidden ones
     /// @param origin describes the etcd that the data comes from; empty when the file names none
-    public record Content(StoreImage image, int hash, long keys, String origin) {}
+    /// @param v3 empty when the cluster did not use v3
+    public record Content(StoreImage image, int hash, long keys, String origin, Optional<V3Part> v3) {}
+
+    /// The v3 store in a file.
+    ///
+    /// @param dump copies its rows, as long as the file is open
+    public record V3Part(V3Mark mark, V3Header.Copy copy, State dump) {}
 
     /// Writes a file to `to`. The bytes of its store come from `state`.
     public static void write(State state, ByteSink to) {
@@ -31,13 +41,22 @@ public final class SnapshotFile {
 
     /// The same with an origin. Unless that is empty, builds of cluster version 1 cannot read the file.
     public static void write(String origin, State state, ByteSink to) {
+        write(origin.isEmpty() ? BEGINNING : WITH_ORIGIN, origin, state, to);
+    }
+
+    /// The same for a state that starts with a [V3Header] and contains the v3 store.
+    public static void writeWithV3(String origin, State state, ByteSink to) {
+        write(WITH_V3, origin, state, to);
+    }
+
+    private static void write(byte[] format, String origin, State state, ByteSink to) {
         MessageDigest digest = digest();
         ByteSink counted = (bytes, offset, count) -> {
             digest.update(bytes, offset, count);
             to.take(bytes, offset, count);
         };
-        counted.take(origin.isEmpty() ? BEGINNING : WITH_ORIGIN, 0, BEGINNING.length);
-        if (!origin.isEmpty()) {
+        counted.take(format, 0, format.length);
+        if (!Arrays.equals(format, BEGINNING)) {
             new ByteWriter(128).string(origin).drainTo(counted);
         }
         state.writeTo(counted);
@@ -92,9 +111,26 @@ public final class SnapshotFile {
         int hash = check(file);
         long end = file.length() - DIGEST;
         ByteReader in = new ByteReader("snapshot", part(file, BEGINNING.length, end), end - BEGINNING.length);
-        String origin = hasAt(file, 0, WITH_ORIGIN) ? in.string() : "";
+        String origin = hasAt(file, 0, BEGINNING) ? "" : in.string();
+        V3Part v3 = null;
+        if (hasAt(file, 0, WITH_V3)) {
+            long start = BEGINNING.length + in.position();
+            v3 = readV3(file, start, end);
+            in = new ByteReader("snapshot", part(file, start + V3Header.LENGTH, end), v3.copy.v2Bytes());
+        }
         StoreImage image = SnapshotCodec.read(withValues ? in : in.withoutValues());
-        return new Content(image, hash, image.root().size(), origin);
+        return new Content(image, hash, image.root().size(), origin, Optional.ofNullable(v3));
+    }
+
+    private static V3Part readV3(Bytes file, long start, long end) {
+        ByteBuffer bytes = ByteBuffer.allocate(V3Header.LENGTH);
+        copy(part(file, start, Math.min(end, start + V3Header.LENGTH)), bytes::put);
+        V3Header header = V3Header.decode(bytes.array()).orElse(null);
+        V3Header.Copy copy = header == null ? null : header.copy();
+        if (header == null || copy == null || copy.v2Bytes() < 0 || copy.v2Bytes() > end - start - V3Header.LENGTH) {
+            throw new MalformedBytesException("has an invalid description of its v3 store");
+        }
+        return new V3Part(header.mark(), copy, to -> copy(part(file, start + copy.dumpOffset(), end), to));
     }
 
     /// Verifies the checksum of a file.
@@ -103,7 +139,7 @@ public final class SnapshotFile {
     /// @throws MalformedBytesException naming the fault of the file
     public static int check(Bytes file) {
         long end = file.length() - DIGEST;
-        if (end < BEGINNING.length || !(hasAt(file, 0, BEGINNING) || hasAt(file, 0, WITH_ORIGIN))) {
+        if (end < BEGINNING.length || !(hasAt(file, 0, BEGINNING) || hasAt(file, 0, WITH_ORIGIN) || hasAt(file, 0, WITH_V3))) {
             throw new MalformedBytesException("is not a snapshot of a Muster keyspace");
         }
         MessageDigest digest = digest();

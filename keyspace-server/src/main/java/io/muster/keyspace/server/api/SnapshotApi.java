@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
 
 /// `GET /v2/snapshot`, an API of Muster alone. It returns the whole keyspace with users, roles and indices as
 /// one [SnapshotFile]. The file contains every write acknowledged before the request. With access control,
-/// only root may read it.
+/// only root may read it. With `?v3=false`, it omits the v3 store.
 final class SnapshotApi {
     /// A read whose only purpose is the index that a majority confirms.
     private static final Read BARRIER = new Read(Key.ROOT, false, false, Read.Consistency.LINEARIZABLE);
@@ -47,7 +47,8 @@ final class SnapshotApi {
                 .thenCompose(barrier ->
                         new V3Roots(member).linearize().thenApply(current -> current ? barrier : V3Roots.NO_QUORUM))
                 .thenCompose(this::state)
-                .thenAcceptAsync(state -> send(state, context), Thread::startVirtualThread)
+                .thenAcceptAsync(state -> {
+ try { send("false".equals(context.queryParam("v3")) ? state.withoutV3() : state, context); } finally { state.release(); } }, Thread::startVirtualThread)
                 .exceptionally(fault -> {
                     refuse(fault, context);
                     return null;
@@ -69,7 +70,12 @@ final class SnapshotApi {
         context.contentType("application/octet-stream");
         // Until the cluster version is raised, earlier releases must be able to restore the file.
         boolean raised = member.cluster().version() > ClusterRecord.FIRST_VERSION;
-        SnapshotFile.write(raised ? origin : "", to -> write(state, to), LargeResponse.sink(context.outputStream()));
+        ByteSink client = LargeResponse.sink(context.outputStream());
+        if (state.v3Bytes() > 0) {
+            SnapshotFile.writeWithV3(origin, to -> write(state, to), client);
+        } else {
+            SnapshotFile.write(raised ? origin : "", to -> write(state, to), client);
+        }
     }
 
     private static void write(SnapshotContent state, ByteSink to) {

@@ -23,20 +23,27 @@ public final class DataDirCopy {
     /// Makes `to` a data directory of the same member, with the log inside.
     ///
     /// @param walDir the directory of the log; null for a place below `dataDir`
-    public static void make(Path dataDir, @Nullable Path walDir, Path to) throws IOException {
+    public static void make(Path dataDir, @Nullable Path walDir, Path to, boolean withV3) throws IOException {
         Path home = TakenOverDir.home(dataDir);
-        makeOfHome(home, home.equals(dataDir) ? walDir : TakenOverDir.log(walDir), to);
+        makeOfHome(home, home.equals(dataDir) ? walDir : TakenOverDir.log(walDir), to, withV3);
     }
 
-    private static void makeOfHome(Path dataDir, @Nullable Path walDir, Path to) throws IOException {
+    private static void makeOfHome(Path dataDir, @Nullable Path walDir, Path to, boolean withV3) throws IOException {
         LogLocation.check(dataDir, walDir, new FileDisk());
         Path member = MemberDir.in(to);
         FilePermissions.makeDirectory(member);
         Path identity = member.resolve("identity");
         copyFile(MemberDir.identity(dataDir).orElse(MemberDir.in(dataDir).resolve("identity")), identity);
         copyFiles(MemberDir.find(dataDir, "snap"), ".snap", member.resolve("snap"));
-        // the newest first, because older ones do not change
-        copyFiles(walDir != null ? walDir : MemberDir.find(dataDir, "wal"), ".log", member.resolve("wal"));
+        // In this order, the v3 store is neither behind the snapshots nor ahead of the log.
+        try (OpenTree v3 = new OpenTree(MemberDir.find(dataDir, "snap").resolveSibling("v3"))) {
+            if (withV3) {
+                v3.open();
+            }
+            // the newest first, because older ones do not change
+            copyFiles(walDir != null ? walDir : MemberDir.find(dataDir, "wal"), ".log", member.resolve("wal"));
+            v3.copyTo(member.resolve("v3"));
+        }
     }
 
     private static void copyFiles(Path from, String suffix, Path to) throws IOException {

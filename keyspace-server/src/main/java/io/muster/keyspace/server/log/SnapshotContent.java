@@ -19,6 +19,11 @@ public interface SnapshotContent {
         return 0;
     }
 
+    /// The same state without the v3 store.
+    default SnapshotContent withoutV3() {
+        return this;
+    }
+
     /// Frees what the state holds. It cannot be written afterwards.
     default void release() {}
 

@@ -23,6 +23,10 @@ record StorageCheck(MemberIdentity identity, Path wal, Path snap) implements Mem
                 long index =
                         snapshots.newest().map(found -> found.meta().index()).orElse(0L);
                 var _ = LogReader.read(this, disk, index, snapshots.unneededThrough());
+                Path v3 = snap.resolveSibling("v3");
+                if (snapshots.newest().filter(found -> !found.isWhole()).isPresent() && disk.list(v3).isEmpty()) {
+                    throw UnusableDataDir.ofV3(v3, "is missing or empty");
+                }
                 return;
             } catch (IOException | UnusableDataDir e) {
                 // a running member may have changed its files meanwhile

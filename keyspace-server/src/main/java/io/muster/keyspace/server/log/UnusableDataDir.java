@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.log;
 
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /// The failure to start a member from a data directory. Its message is one line for the operator: the
@@ -13,5 +14,12 @@ public final class UnusableDataDir extends RuntimeException {
 
     public UnusableDataDir(String message, @Nullable Throwable cause) {
         super(message, cause);
+    }
+
+    /// The v3 store does not belong to the member's log.
+    public static UnusableDataDir ofV3(Path store, String fault) {
+        return new UnusableDataDir("the v3 store in " + store + " " + fault
+                + ". Put back the directory that belongs to this log, or remove the member from the cluster and add it"
+                + " again with an empty data directory. If no other member has the data, restore a backup");
     }
 }

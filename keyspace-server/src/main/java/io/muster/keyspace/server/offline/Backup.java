@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.offline;
 
+import java.util.ArrayList;
+import java.util.List;
+import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.etcd.EtcdContent;
@@ -36,17 +39,36 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
     /// Where members publish themselves for clients of etcd 0.4.
     static final Key MACHINES = Key.of("/_etcd/machines");
 
-    /// Reads the directory without changing it. It may also be one of the original etcd.
+    /// Reads the v2 keyspace without changing the directory. It may also be one of the original etcd.
     ///
     /// @param walDir the directory of the log; null for a place below `dataDir`
     /// @param room a directory with space for a temporary copy; it need not exist
     /// @throws UnusableDataDir when the directory belongs to another system, or is damaged
     public static Backup of(Path dataDir, @Nullable Path walDir, Path room) throws IOException {
+        return read(dataDir, walDir, room, null);
+    }
+
+    /// The user of a directory's whole content.
+    public interface Target {
+        /// @param v3 null when the member does not use v3; valid only during the call
+        void take(Backup backup, @Nullable V3Dump v3) throws IOException;
+    }
+
+    /// Like [#of(Path, Path, Path)], but also reads Muster's v3 store.
+    public static Backup copy(Path dataDir, @Nullable Path walDir, Path room, Target target) throws IOException {
+        return read(dataDir, walDir, room, target);
+    }
+
+    private static Backup read(Path dataDir, @Nullable Path walDir, Path room, @Nullable Target target) throws IOException {
         if (!DataDir.isOurs(dataDir)) {
             Optional<EtcdContent> content = readOriginal(dataDir, walDir);
             if (content.isPresent()) {
                 EtcdContent found = content.get();
-                return of(dataDir, found.member(), found.image(), Optional.of(found.origin()));
+                Backup backup = of(dataDir, found.member(), found.image(), Optional.of(found.origin()));
+                if (target != null) {
+                    target.take(backup, null);
+                }
+                return backup;
             }
             refuseOthers(dataDir);
         }
@@ -58,13 +80,21 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
                 .findFirst()
                 .orElseGet(() -> identity.members().getFirst());
         Optional<EtcdOrigin> origin = EtcdOrigin.of(new DataSettings(dataDir, walDir, Retention.DEFAULT, 0));
+        List<Backup> taken = new ArrayList<>();
         for (int left = TRIES; ; left--) {
             try (Scratch copy = Scratch.in(room)) {
-                DataDirCopy.make(dataDir, walDir, copy.directory());
-                return of(dataDir, member, StoredState.read(copy.directory(), identity), origin);
+                DataDirCopy.make(dataDir, walDir, copy.directory(), target != null);
+                if (target == null) {
+                    return of(dataDir, member, StoredState.read(copy.directory(), identity), origin);
+                }
+                StoredState.read(copy.directory(), identity, (image, v3) -> {
+                    taken.add(of(dataDir, member, image, origin));
+                    target.take(taken.getFirst(), v3);
+                });
+                return taken.getFirst();
             } catch (IOException | UnusableDataDir e) {
                 // a running member may have changed its files during the copy
-                if (left == 1) {
+                if (left == 1 || !taken.isEmpty()) {
                     throw e;
                 }
             }

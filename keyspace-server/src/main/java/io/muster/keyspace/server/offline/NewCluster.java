@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.offline;
 
+import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
@@ -90,8 +91,13 @@ public final class NewCluster {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     /// @throws UnusableDataDir when there is data already
     public void begin(Path dataDir, @Nullable Path walDir, StoreImage image) throws IOException {
+        begin(dataDir, walDir, image, null);
+    }
+
+    /// The same with a v3 store.
+    public void begin(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3) throws IOException {
         Path member = MemberDir.in(dataDir);
-        if (DataDir.isOurs(dataDir) || !files(member, 2).isEmpty()) {
+        if (DataDir.isOurs(dataDir) || !files(member, 3).isEmpty()) {
             throw exists(dataDir);
         }
         if (walDir != null && !files(walDir, 1).isEmpty()) {
@@ -99,7 +105,7 @@ public final class NewCluster {
         }
         try (Scratch scratch = Scratch.in(dataDir)) {
             Path made = MemberDir.in(scratch.directory());
-            StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image));
+            StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image), v3);
             if (origin.isPresent()) {
                 origin.get().save(scratch.directory());
             }

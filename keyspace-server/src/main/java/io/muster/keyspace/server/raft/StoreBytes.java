@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft;
 
+import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotCodec;
 import io.muster.keyspace.wire.V3Header;
@@ -19,8 +20,12 @@ final class StoreBytes {
 
     /// Writes a whole store.
     static void write(StoreImage image, OutputStream to) throws IOException {
+        copy(sink -> SnapshotCodec.encode(image, sink), to);
+    }
+
+    static void copy(SnapshotFile.State from, OutputStream to) throws IOException {
         try {
-            SnapshotCodec.encode(image, (bytes, offset, count) -> {
+            from.writeTo((bytes, offset, count) -> {
                 try {
                     to.write(bytes, offset, count);
                 } catch (IOException e) {

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.raft;
 
+import java.util.function.Consumer;
+import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.FileDisk;
@@ -38,25 +40,47 @@ public final class StoredState {
     /// @param dataDir a copy that nothing else uses, because incomplete ends are cut off
     /// @throws UnusableDataDir when the directory is damaged
     public static StoreImage read(Path dataDir, MemberIdentity identity) {
-        Store store = new Store(Store.DEFAULT_HISTORY_SIZE);
         try (Storage storage = open(dataDir, null, identity)) {
-            Storage.Recovered recovered = storage.recovered();
-            if (recovered.snapshot().isPresent()) {
-                try (InputStream state = recovered.snapshot().get().open()) {
-                    store.restore(
-                            StoreBytes.read(state, recovered.snapshot().get().length())
-                                    .image());
-                }
-            }
-            storage.replay(entry -> {
-                if (Operation.decode(entry.payload()) instanceof Operation.Batch batch) {
-                    store.apply(new Entry(batch.time(), batch.takeCommands()));
-                }
-            });
+            Store store = new Store(Store.DEFAULT_HISTORY_SIZE);
+            replay(storage, new EntrySplitter(store), _ -> {});
             return store.image();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /// The user of a whole state.
+    public interface Reader {
+        /// @param v3 null when v3 is not in use; valid only during the call
+        void read(StoreImage image, @Nullable V3Dump v3) throws IOException;
+    }
+
+    /// Like [#read(Path, MemberIdentity)], with the v3 store.
+    public static void read(Path dataDir, MemberIdentity identity, Reader reader) throws IOException {
+        try (Storage storage = open(dataDir, null, identity);
+                StoredV3 v3 = new StoredV3(storage)) {
+            Store store = new Store(Store.DEFAULT_HISTORY_SIZE);
+            EntrySplitter entries = new EntrySplitter(store);
+            replay(storage, entries, v3::apply);
+            reader.read(store.image(), entries.mark().isInUse() ? v3.dump(entries.mark()) : null);
+        }
+    }
+
+    private static void replay(Storage storage, EntrySplitter entries, Consumer<V3Entry> v3) throws IOException {
+        Snapshot snapshot = storage.recovered().snapshot().orElse(null);
+        if (snapshot != null) {
+            try (InputStream state = snapshot.open()) {
+                entries.restore(StoreBytes.read(state, snapshot.length()));
+            }
+        }
+        storage.replay(entry -> {
+            if (Operation.decode(entry.payload()) instanceof Operation.Batch batch) {
+                var split = entries.apply(entry.index(), new Entry(batch.time(), batch.takeCommands()));
+                if (split.v3() != null) {
+                    v3.accept(split.v3());
+                }
+            }
+        });
     }
 
     /// Creates a data directory from which the member starts a new cluster with this state. The members
@@ -64,17 +88,17 @@ public final class StoredState {
     ///
     /// @param dataDir is created, and must not have content
     /// @param walDir the directory of the log; null for a place below `dataDir`
-    public static void found(Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image) {
+    public static void found(Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
         try (Storage storage =
                 open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
-            found(storage, image);
+            found(storage, image, v3);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /// Writes the same into an empty storage.
-    public static void found(Storage storage, StoreImage image) throws IOException {
+    public static void found(Storage storage, StoreImage image, @Nullable V3Dump v3) throws IOException {
         StoreImage begin = new StoreImage(
                 image.index(),
                 image.logTime(),
@@ -87,7 +111,8 @@ public final class StoredState {
                 storage.identity().members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta =
                 new SnapshotMeta(SnapshotMeta.RESTORED_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
-        write(storage, meta, begin, new LogRecord.Vote(FIRST_TERM, 0), List.of());
+        SnapshotContent state = v3 == null ? out -> StoreBytes.write(begin, out) : out -> v3.write(begin, meta.index(), out);
+        write(storage, meta, state, new LogRecord.Vote(FIRST_TERM, 0), List.of());
     }
 
     /// Whether a log is as [#found] has left it.
@@ -109,16 +134,16 @@ public final class StoredState {
             List<LogRecord.Entry> entries) {
         try (Storage storage =
                 open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
-            write(storage, meta, image, vote, entries);
+            write(storage, meta, out -> StoreBytes.write(image, out), vote, entries);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private static void write(
-            Storage storage, SnapshotMeta meta, StoreImage image, LogRecord.Vote vote, List<LogRecord.Entry> entries)
+            Storage storage, SnapshotMeta meta, SnapshotContent state, LogRecord.Vote vote, List<LogRecord.Entry> entries)
             throws IOException {
-        storage.save(meta, out -> StoreBytes.write(image, out));
+        storage.save(meta, state);
         storage.log().append(vote);
         storage.log().append(new LogRecord.Replaced(meta.index(), meta.term()));
         for (LogRecord.Entry entry : entries) {

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.raft;
 
+import io.muster.keyspace.wire.V3Mark;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.muster.grpc.log.V3Command;
 import io.muster.keyspace.Command;
@@ -137,10 +138,7 @@ final class V3Data implements AutoCloseable {
         if (has(entry)) {
             return NOTHING;
         }
-        if (entry.previous() != store.appliedIndex()) {
-            throw unusable("ends with entry " + store.appliedIndex() + ", but by the log it must end with entry "
-                    + entry.previous());
-        }
+        requireAt(entry.previous());
         if (entry.leastRevision() > 0) {
             store.continueAt(entry.leastRevision());
         }
@@ -152,6 +150,18 @@ final class V3Data implements AutoCloseable {
     /// See [MvccStore#purge].
     boolean purge() {
         return store.purge();
+    }
+
+    /// The present rows, until [#close].
+    V3Dump dump(V3Mark mark) {
+        requireAt(mark.index());
+        return dump(view(), mark);
+    }
+
+    /// The rows of a view, as long as it is open.
+    static V3Dump dump(MvccView view, V3Mark mark) {
+        MvccState state = view.state();
+        return new V3Dump(mark.clockMillis(), state.revision(), state.keys(), 0, out -> BackendDump.write(view.tables(), out));
     }
 
     Backend backend() {
@@ -172,10 +182,14 @@ final class V3Data implements AutoCloseable {
         }
     }
 
+    private void requireAt(long index) {
+        if (store.appliedIndex() != index) {
+            throw unusable("ends with entry " + store.appliedIndex() + ", but by the log it must end with entry " + index);
+        }
+    }
+
     private UnusableDataDir unusable(String fault) {
-        return new UnusableDataDir("the v3 store in " + path + " " + fault
-                + ". Put back the directory that belongs to this log, or remove the member from the cluster and add it"
-                + " again with an empty data directory. If no other member has the data, restore a backup");
+        return UnusableDataDir.ofV3(path, fault);
     }
 
     // A fault here would stop every member, so the store gets a command without a kind, which it rejects.

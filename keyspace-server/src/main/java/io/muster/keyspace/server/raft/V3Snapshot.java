@@ -56,17 +56,18 @@ final class V3Snapshot implements SnapshotContent {
                 out.write(new V3Header(mark, null).encode());
                 StoreBytes.write(image, out);
             } else {
-                MvccState state = copied.state();
-                var copy = new V3Header.Copy(StoreBytes.length(image), state.revision(), state.keys(), 0);
-                out.write(new V3Header(mark, copy).encode());
-                StoreBytes.write(image, out);
-                BackendDump.write(copied.tables(), out);
+                V3Data.dump(copied, mark).write(image, mark.index(), out);
             }
         } catch (DiskFullException e) {
             throw new OutOfSpace(e);
         } catch (IllegalStateException e) {
             throw new Outdated(e);
         }
+    }
+
+    @Override
+    public SnapshotContent withoutV3() {
+        return out -> StoreBytes.write(image, out);
     }
 
     @Override

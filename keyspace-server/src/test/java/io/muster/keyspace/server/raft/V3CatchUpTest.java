@@ -72,6 +72,9 @@ class V3CatchUpTest {
                 }
             });
             for (int round = 1; round <= 2; round++) {
+                // The leader keeps its log for a member until that has caught up.
+                long last = leader.status().index();
+                eventually("the member", () -> leader.progress().matched().getOrDefault(lagging, 0L) >= last);
                 cluster.isolate(lagging);
                 outrun(leader, "round" + round);
                 cluster.rejoin(lagging);

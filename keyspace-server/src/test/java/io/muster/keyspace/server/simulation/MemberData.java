@@ -86,7 +86,7 @@ final class MemberData {
         restoring = true;
         MemberFiles opened = files.open(identity.raisedTo(file.cluster().version()));
         try (Storage storage = Storage.open(opened, disk, SEGMENTS, Retention.DEFAULT)) {
-            StoredState.found(storage, RestoredIndex.bump(file));
+            StoredState.found(storage, RestoredIndex.bump(file), null);
             record = new MemberRecord(
                     world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
         } catch (IOException e) {
