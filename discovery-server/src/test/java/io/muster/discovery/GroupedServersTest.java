@@ -118,7 +118,7 @@ class GroupedServersTest {
     @Test
     void metricsShowTheClusterVersionAndDivergence() throws Exception {
         Eventually.await(
-                "the raise", () -> SERVICES.getFirst().get("/metrics").body().contains("\nmuster_cluster_version 2.0"));
+                "the raise", () -> SERVICES.getFirst().get("/metrics").body().contains("\nmuster_cluster_version 3.0"));
 
         String metrics = SERVICES.getFirst().get("/metrics").body();
         assertTrue(metrics.contains("muster_diverged_members{reason=\"data\"} 0.0"), metrics);

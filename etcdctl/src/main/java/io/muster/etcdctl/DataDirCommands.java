@@ -1,15 +1,15 @@
 package io.muster.etcdctl;
 
-import io.muster.keyspace.wire.SnapshotFile;
-import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.SnapshotFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -38,7 +38,11 @@ final class DataDirCommands {
     /// `backup`: writes the content of one directory as that of a new cluster's only member.
     ExitCode backUp(DataDirPaths from, DataDirPaths to) throws CommandFailure {
         try {
-            Backup backup = Backup.copy(from.data(), from.wal(), to.data(), (read, v3) -> begin(NewCluster.alone(read), to, read.image(), v3, OptionalLong.empty()));
+            Backup backup = Backup.copy(
+                    from.data(),
+                    from.wal(),
+                    to.data(),
+                    (read, v3) -> begin(NewCluster.alone(read), to, read.image(), v3, OptionalLong.empty()));
             warnOfV3(backup);
             backup.closedBecause()
                     .ifPresent(reason -> terminal.printError(
@@ -71,7 +75,8 @@ final class DataDirCommands {
     /// `snapshot restore`.
     ///
     /// @param bump the value of `--bump-revision`
-    ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump) throws CommandFailure {
+    ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump)
+            throws CommandFailure {
         try {
             begin(cluster, to, file.image(), file.v3().map(V3Dump::of).orElse(null), bump);
             return ExitCode.OK;
@@ -85,7 +90,8 @@ final class DataDirCommands {
         backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
     }
 
-    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump) throws IOException {
+    private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump)
+            throws IOException {
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
         cluster.begin(to.data(), to.wal(), bumped, v3 == null ? null : v3.bumpedBy(bump.orElse(0)));
         terminal.printLine(to.data() + " holds the keyspace as of index " + Long.toUnsignedString(image.index())

@@ -31,7 +31,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// The `snapshot` commands. A saved file is complete and checked, or absent.
@@ -102,7 +101,9 @@ final class SnapshotCommands {
                 read(name, terminal, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
         SnapshotFile.Content content = status.content();
         String hash = Integer.toHexString(content.hash());
-        long index = content.v3().map(v3 -> v3.copy().revision()).orElse(content.image().index());
+        long index = content.v3()
+                .map(v3 -> v3.copy().revision())
+                .orElse(content.image().index());
         long keys = content.keys() + content.v3().map(v3 -> v3.copy().keys()).orElse(0L);
         String revision = Long.toUnsignedString(index);
         List<String> row = List.of(hash, revision, String.valueOf(keys), humanSize(status.size()));
@@ -137,14 +138,14 @@ final class SnapshotCommands {
             throws CommandFailure {
         // The v3 store is copied from the open file.
         return read(name, terminal, bytes -> {
-        SnapshotFile.Content content = SnapshotFile.read(bytes);
-        try {
-            NewCluster cluster =
-                    NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
-            return new DataDirCommands(terminal).restore(cluster, to, content, bump);
-        } catch (IllegalArgumentException e) {
-            throw fault(String.valueOf(e.getMessage()));
-        }
+            SnapshotFile.Content content = SnapshotFile.read(bytes);
+            try {
+                NewCluster cluster =
+                        NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
+                return new DataDirCommands(terminal).restore(cluster, to, content, bump);
+            } catch (IllegalArgumentException e) {
+                throw fault(String.valueOf(e.getMessage()));
+            }
         });
     }
 
@@ -157,8 +158,7 @@ final class SnapshotCommands {
         }
     }
 
-    private static <T> T read(String name, Terminal terminal, Parser<T> parser)
-            throws CommandFailure {
+    private static <T> T read(String name, Terminal terminal, Parser<T> parser) throws CommandFailure {
         Path file = Path.of(name);
         try {
             refuseV3(name);
@@ -178,8 +178,7 @@ final class SnapshotCommands {
         }
     }
 
-    private static <T> T parse(SnapshotFile.Bytes bytes, String name, Parser<T> parser)
-            throws CommandFailure {
+    private static <T> T parse(SnapshotFile.Bytes bytes, String name, Parser<T> parser) throws CommandFailure {
         try {
             return parser.apply(bytes);
         } catch (MalformedBytesException e) {

@@ -4,6 +4,7 @@ import static io.muster.keyspace.server.raft.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.wire.SnapshotFile;
@@ -58,7 +59,8 @@ class StoredByOlderBuildsTest {
 
                     Eventually.await(
                             "the raise in " + name,
-                            () -> DataDir.inspect(place.dataDir()).orElseThrow().clusterVersion() == 2);
+                            () -> DataDir.inspect(place.dataDir()).orElseThrow().clusterVersion()
+                                    == ClusterRecord.LATEST_VERSION);
                     Eventually.await(
                             "all keys in " + name,
                             () -> listing.equals(answer(servers, place, "/app?recursive=true&sorted=true")));

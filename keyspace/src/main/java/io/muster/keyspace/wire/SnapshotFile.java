@@ -1,12 +1,12 @@
 package io.muster.keyspace.wire;
 
-import java.util.Arrays;
-import java.util.Optional;
 import io.muster.keyspace.store.StoreImage;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Optional;
 
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
 /// format, the bytes of [SnapshotCodec], and the SHA-256 of everything before. So a truncated file is
@@ -139,7 +139,8 @@ public final class SnapshotFile {
     /// @throws MalformedBytesException naming the fault of the file
     public static int check(Bytes file) {
         long end = file.length() - DIGEST;
-        if (end < BEGINNING.length || !(hasAt(file, 0, BEGINNING) || hasAt(file, 0, WITH_ORIGIN) || hasAt(file, 0, WITH_V3))) {
+        if (end < BEGINNING.length
+                || !(hasAt(file, 0, BEGINNING) || hasAt(file, 0, WITH_ORIGIN) || hasAt(file, 0, WITH_V3))) {
             throw new MalformedBytesException("is not a snapshot of a Muster keyspace");
         }
         MessageDigest digest = digest();

@@ -47,8 +47,15 @@ final class SnapshotApi {
                 .thenCompose(barrier ->
                         new V3Roots(member).linearize().thenApply(current -> current ? barrier : V3Roots.NO_QUORUM))
                 .thenCompose(this::state)
-                .thenAcceptAsync(state -> {
- try { send("false".equals(context.queryParam("v3")) ? state.withoutV3() : state, context); } finally { state.release(); } }, Thread::startVirtualThread)
+                .thenAcceptAsync(
+                        state -> {
+                            try {
+                                send("false".equals(context.queryParam("v3")) ? state.withoutV3() : state, context);
+                            } finally {
+                                state.release();
+                            }
+                        },
+                        Thread::startVirtualThread)
                 .exceptionally(fault -> {
                     refuse(fault, context);
                     return null;

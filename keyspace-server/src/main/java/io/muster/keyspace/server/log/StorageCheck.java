@@ -24,7 +24,8 @@ record StorageCheck(MemberIdentity identity, Path wal, Path snap) implements Mem
                         snapshots.newest().map(found -> found.meta().index()).orElse(0L);
                 var _ = LogReader.read(this, disk, index, snapshots.unneededThrough());
                 Path v3 = snap.resolveSibling("v3");
-                if (snapshots.newest().filter(found -> !found.isWhole()).isPresent() && disk.list(v3).isEmpty()) {
+                if (snapshots.newest().filter(found -> !found.isWhole()).isPresent()
+                        && disk.list(v3).isEmpty()) {
                     throw UnusableDataDir.ofV3(v3, "is missing or empty");
                 }
                 return;

@@ -1,8 +1,5 @@
 package io.muster.keyspace.server.offline;
 
-import java.util.ArrayList;
-import java.util.List;
-import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.etcd.EtcdContent;
@@ -15,12 +12,15 @@ import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.Scratch;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
+import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.server.v04.MachineConfig;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
 
     /// The user of a directory's whole content.
     public interface Target {
-        /// @param v3 null when the member does not use v3; valid only during the call
+        /// Gets the v3 store only for the duration of the call; null when the member does not use v3.
         void take(Backup backup, @Nullable V3Dump v3) throws IOException;
     }
 
@@ -59,7 +59,8 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         return read(dataDir, walDir, room, target);
     }
 
-    private static Backup read(Path dataDir, @Nullable Path walDir, Path room, @Nullable Target target) throws IOException {
+    private static Backup read(Path dataDir, @Nullable Path walDir, Path room, @Nullable Target target)
+            throws IOException {
         if (!DataDir.isOurs(dataDir)) {
             Optional<EtcdContent> content = readOriginal(dataDir, walDir);
             if (content.isPresent()) {

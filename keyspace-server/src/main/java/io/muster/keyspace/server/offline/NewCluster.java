@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.offline;
 
-import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
@@ -12,6 +11,7 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Scratch;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
+import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
 import java.nio.file.FileVisitOption;

@@ -81,7 +81,7 @@ final class MemberParts {
         this.memory = new MemoryWatch(
                 self,
                 machine.heap(),
-                store::index,
+                () -> store.index() + state.v3Mark().index(),
                 () -> engine.group().members(),
                 links,
                 scheduler,

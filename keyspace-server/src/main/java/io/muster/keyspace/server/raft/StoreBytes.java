@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.raft;
 
-import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotCodec;
+import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Header;
 import io.muster.keyspace.wire.V3Mark;
 import java.io.IOException;

@@ -1,7 +1,5 @@
 package io.muster.keyspace.server.raft;
 
-import java.util.function.Consumer;
-import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.FileDisk;
@@ -10,6 +8,7 @@ import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
 import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.log.Snapshot;
+import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.SnapshotMeta;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.raft.engine.Operation;
@@ -21,6 +20,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The keyspace in a data directory that no running member uses. Backups read it, and members of a new
@@ -51,7 +51,7 @@ public final class StoredState {
 
     /// The user of a whole state.
     public interface Reader {
-        /// @param v3 null when v3 is not in use; valid only during the call
+        /// Gets the v3 store only for the duration of the call; null when v3 is not in use.
         void read(StoreImage image, @Nullable V3Dump v3) throws IOException;
     }
 
@@ -88,7 +88,8 @@ public final class StoredState {
     ///
     /// @param dataDir is created, and must not have content
     /// @param walDir the directory of the log; null for a place below `dataDir`
-    public static void found(Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
+    public static void found(
+            Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
         try (Storage storage =
                 open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
             found(storage, image, v3);
@@ -111,7 +112,8 @@ public final class StoredState {
                 storage.identity().members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta =
                 new SnapshotMeta(SnapshotMeta.RESTORED_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
-        SnapshotContent state = v3 == null ? out -> StoreBytes.write(begin, out) : out -> v3.write(begin, meta.index(), out);
+        SnapshotContent state =
+                v3 == null ? out -> StoreBytes.write(begin, out) : out -> v3.write(begin, meta.index(), out);
         write(storage, meta, state, new LogRecord.Vote(FIRST_TERM, 0), List.of());
     }
 
@@ -141,7 +143,11 @@ public final class StoredState {
     }
 
     private static void write(
-            Storage storage, SnapshotMeta meta, SnapshotContent state, LogRecord.Vote vote, List<LogRecord.Entry> entries)
+            Storage storage,
+            SnapshotMeta meta,
+            SnapshotContent state,
+            LogRecord.Vote vote,
+            List<LogRecord.Entry> entries)
             throws IOException {
         storage.save(meta, state);
         storage.log().append(vote);

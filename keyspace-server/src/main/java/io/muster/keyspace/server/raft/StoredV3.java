@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.raft;
 
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
 import io.muster.keyspace.server.log.Storage;
-import java.io.UncheckedIOException;
 import io.muster.keyspace.wire.V3Mark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
 
 /// The v3 store in a copy of a data directory, while [StoredState] applies the log. It is opened only if the state
 /// uses v3.
@@ -39,7 +39,9 @@ final class StoredV3 implements AutoCloseable {
         V3Data opened = new V3Data(V3Disk.ROCKSDB, storage.v3());
         data = opened;
         Storage.Recovered recovered = storage.recovered();
-        opened.check(recovered.snapshot(), recovered.entriesAfter() + recovered.entries().size());
+        opened.check(
+                recovered.snapshot(),
+                recovered.entriesAfter() + recovered.entries().size());
         try {
             if (recovered.snapshot().filter(opened::isBehind).isPresent()) {
                 opened.load(recovered.snapshot().get());

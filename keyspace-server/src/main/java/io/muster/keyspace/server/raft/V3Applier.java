@@ -180,7 +180,7 @@ final class V3Applier {
         awaitingPurge.forEach(done -> done.complete(null));
         try (data) {
             data.backend().flush();
-        } catch (UncheckedIOException e) {
+        } catch (UncheckedIOException | IllegalStateException e) {
             LOG.warn("cannot flush the v3 store; the next start applies the log again: {}", e.getMessage());
         }
     }

@@ -1,12 +1,12 @@
 package io.muster.keyspace.server.raft;
 
-import io.muster.keyspace.wire.V3Mark;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.muster.grpc.log.V3Command;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.wire.V3Header;
+import io.muster.keyspace.wire.V3Mark;
 import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
@@ -161,7 +161,8 @@ final class V3Data implements AutoCloseable {
     /// The rows of a view, as long as it is open.
     static V3Dump dump(MvccView view, V3Mark mark) {
         MvccState state = view.state();
-        return new V3Dump(mark.clockMillis(), state.revision(), state.keys(), 0, out -> BackendDump.write(view.tables(), out));
+        return new V3Dump(
+                mark.clockMillis(), state.revision(), state.keys(), 0, out -> BackendDump.write(view.tables(), out));
     }
 
     Backend backend() {
@@ -184,7 +185,8 @@ final class V3Data implements AutoCloseable {
 
     private void requireAt(long index) {
         if (store.appliedIndex() != index) {
-            throw unusable("ends with entry " + store.appliedIndex() + ", but by the log it must end with entry " + index);
+            throw unusable(
+                    "ends with entry " + store.appliedIndex() + ", but by the log it must end with entry " + index);
         }
     }
 

@@ -1,12 +1,12 @@
 package io.muster.keyspace.server.raft;
 
-import java.io.IOException;
-import java.io.OutputStream;
 import io.muster.keyspace.server.log.SnapshotContent;
-import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Header;
 import io.muster.keyspace.wire.V3Mark;
+import java.io.IOException;
+import java.io.OutputStream;
 
 /// A v3 store from a backup, for a new cluster.
 ///
@@ -17,7 +17,8 @@ public record V3Dump(long clockMillis, long revision, long keys, long bump, Snap
     /// The store in a snapshot file, which must stay open.
     public static V3Dump of(SnapshotFile.V3Part part) {
         V3Header.Copy copy = part.copy();
-        return new V3Dump(part.mark().clockMillis(), copy.revision(), copy.keys(), 0, out -> StoreBytes.copy(part.dump(), out));
+        return new V3Dump(
+                part.mark().clockMillis(), copy.revision(), copy.keys(), 0, out -> StoreBytes.copy(part.dump(), out));
     }
 
     public V3Dump bumpedBy(long amount) {

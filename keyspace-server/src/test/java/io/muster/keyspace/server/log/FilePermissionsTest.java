@@ -60,7 +60,7 @@ class FilePermissionsTest {
         }
         Path copy = Files.createTempDirectory(scratch, "copy");
 
-        DataDirCopy.make(data, null, copy);
+        DataDirCopy.make(data, null, copy, true);
 
         assertEquals(Set.of("rwx------ directory", "rw------- file"), rights(copy));
     }

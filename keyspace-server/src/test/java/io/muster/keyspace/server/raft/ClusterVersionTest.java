@@ -55,19 +55,19 @@ class ClusterVersionTest {
     @Test
     void outdatedMemberGetsNoLogUntilItIsUpgraded() throws InterruptedException {
         try (TestCluster cluster = TestCluster.start(root, 1, 5)) {
-            eventually("the raise", () -> cluster.member(1).cluster().version() == 2);
+            eventually("the raise", () -> cluster.member(1).cluster().version() == ClusterRecord.LATEST_VERSION);
             for (int i = 0; i < 20; i++) {
                 write(cluster);
             }
             long joiner = cluster.add(1);
-            restart(cluster, joiner, 1);
-            eventually("its link", () -> cluster.member(1).versionOf(joiner) == 1);
+            restart(cluster, joiner, 2);
+            eventually("its link", () -> cluster.member(1).versionOf(joiner) == 2);
             awaitTicks(cluster.member(1));
 
             assertFalse(cluster.member(1).engine().group().members().contains(joiner));
             assertEquals(0, cluster.member(joiner).status().index());
 
-            restart(cluster, joiner, 2);
+            restart(cluster, joiner, ClusterRecord.LATEST_VERSION);
             cluster.awaitVoter(joiner);
             eventually(
                     "its state",

@@ -254,6 +254,7 @@ class HistoriesTest {
     private void restore(long id, StoreImage backup, List<MemberInfo> members) throws IOException {
         Directories.delete(cluster.dataDir(id));
         Membership membership = cluster.settings(id).membership();
-        StoredState.found(cluster.dataDir(id), null, new MemberIdentity(membership.clusterId(), id, members), backup, null);
+        StoredState.found(
+                cluster.dataDir(id), null, new MemberIdentity(membership.clusterId(), id, members), backup, null);
     }
 }

@@ -393,7 +393,7 @@ public final class TestCluster implements AutoCloseable {
                 Scheduler.SYSTEM,
                 (dataDir, walDir, wanted) -> DataDir.open(dataDir, walDir, wanted, disk),
                 new FaultyDisk(disk, disk(id)),
-                v3Disks.getOrDefault(id, V3Disk.ROCKSDB),
+                new ChosenV3Disk(() -> v3Disks.getOrDefault(id, V3Disk.ROCKSDB)),
                 new SegmentSizes(1 << 16, 1 << 18),
                 EngineSizes.ofProcess(),
                 heap(id),

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// - [CatchUp] serves lagging followers from the disk, and [SnapshotReceiver] is the follower's side.
 ///
 /// The messages are the engine's own, with trailing fields that version 1 builds ignore. So there is one protocol
-/// for both cluster versions.
+/// for all cluster versions.
 final class StateTransfer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateTransfer.class);
 
