@@ -73,6 +73,24 @@ class RestoreTest {
     }
 
     @Test
+    void snapshotAndBackupKeepV3Keys() throws Exception {
+        startOriginal();
+        assertTrue(v3("put", "{\"key\":\"YQ==\",\"value\":\"a2VwdA==\"}").contains("\"revision\":\"2\""));
+        ok("snapshot", "save", path("keys.db"), "--endpoints", url);
+        assertTrue(ok("snapshot", "status", path("keys.db"), "-w", "json").contains("\"revision\":2,"));
+        assertTrue(ok("backup", "--data-dir", path("original"), "--backup-dir", path("backup"))
+                .contains("1 v3 keys as of revision 2"));
+        assertTrue(ok("export", "--with-hidden").contains("\"a\""));
+        assertEquals(0, restore("restored").exitCode());
+        for (String directory : List.of("restored", "backup")) {
+            start(directory);
+            assertTrue(v3("range", "{\"key\":\"YQ==\"}").contains("a2VwdA=="), directory);
+            assertTrue(v3("range", "{\"key\":\"YQ==\",\"revision\":3}").contains("has been compacted"), directory);
+            assertEquals("1\n", ok("get", "/d/a"));
+        }
+    }
+
+    @Test
     void cursorReportsEveryKeyOnceAfterABackupIsStarted() throws Exception {
         startOriginal();
         ok("set", "/d/b", "2");
@@ -164,6 +182,13 @@ class RestoreTest {
                 get("/v2/keys/d/a?wait=true&waitIndex=" + (before.index() + 1)).body();
         assertTrue(watch.contains("\"errorCode\":401") && watch.contains("by a restore"), watch);
         assertEquals("1\n", ok("get", "/d/a"));
+    }
+
+    private String v3(String method, String json) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/v3/kv/" + method))
+                .POST(HttpRequest.BodyPublishers.ofString(json))
+                .build();
+        return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
 
     private void startOriginal() throws Exception {

@@ -47,7 +47,7 @@ public interface MemberView {
     /// The v3 store. The first call loads its classes, so a member that only serves v2 must not make it.
     V3Log v3();
 
-    /// Completes once this member has v3 data: during its start, or before it applies the first v3 command.
+    /// Completes once this member has v3 data: during its start, or when it sees the first v3 command committed.
     CompletableFuture<Void> v3InUse();
 
     /// What this member has of a node and all below it, without asking others and without counting it as a read.

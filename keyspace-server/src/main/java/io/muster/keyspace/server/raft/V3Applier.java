@@ -71,7 +71,6 @@ final class V3Applier {
     void recover(Optional<Snapshot> snapshot) {
         data.check(snapshot, setup.engine().lastIndex());
         if (lastQueued > 0) {
-            setup.inUse().complete(null);
             recordDigest(data.state());
         }
         if (snapshot.filter(data::isBehind).isPresent()) {
@@ -186,7 +185,6 @@ final class V3Applier {
     }
 
     private void applyNow(V3Entry entry, List<CompletableFuture<Object>> results, boolean replaying) {
-        setup.inUse().complete(null);
         long compacted = data.state().compactRevision();
         long start = setup.machine().scheduler().nanoTime();
         Applied applied = data.apply(entry);
@@ -223,7 +221,6 @@ final class V3Applier {
                 setup.digests().clear();
                 recordDigest(state);
                 listeners.forEach(listener -> listener.replaced(state));
-                setup.inUse().complete(null);
                 waiters.applied(state.appliedIndex());
             }
         };

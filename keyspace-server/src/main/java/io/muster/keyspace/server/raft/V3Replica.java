@@ -59,6 +59,9 @@ final class V3Replica {
         Optional<Snapshot> snapshot = setup.storage.recovered().snapshot();
         if (snapshot.flatMap(Snapshot::v3).isPresent() || setup.machine.v3Disk().exists(setup.storage.v3())) {
             applier().recover(snapshot);
+            if (applier().lastQueued() > 0) {
+                setup.inUse.complete(null);
+            }
         }
     }
 
@@ -79,7 +82,7 @@ final class V3Replica {
 
     /// May be called from any thread.
     CompletableFuture<Void> inUse() {
-        return setup.inUse.copy();
+        return setup.inUse;
     }
 
     DigestLog digests() {
@@ -91,6 +94,7 @@ final class V3Replica {
         // A store that got ahead of the log on disk would skip the entries that a forced start puts in their place.
         setup.engine.flushThrough(entry.index());
         applier().apply(entry, results, replaying);
+        setup.inUse.complete(null);
     }
 
     boolean isBacklogged() {
@@ -111,6 +115,7 @@ final class V3Replica {
 
     void load(Snapshot snapshot, Runnable then) {
         applier().load(snapshot, then);
+        setup.inUse.complete(null);
     }
 
     /// Call often.
