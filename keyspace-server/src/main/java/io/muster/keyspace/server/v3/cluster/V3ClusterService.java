@@ -2,7 +2,6 @@ package io.muster.keyspace.server.v3.cluster;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.micrometer.core.instrument.Counter;
 import io.muster.grpc.v3.Member;
 import io.muster.grpc.v3.MemberAddRequest;
 import io.muster.grpc.v3.MemberAddResponse;
@@ -35,13 +34,11 @@ public final class V3ClusterService implements V3Service {
     private static final String SERVICE = "etcdserverpb.Cluster/";
 
     private final V3Context context;
-    private final Counter promotions;
+    private final PromotionMeters promotions;
 
     public V3ClusterService(V3Context context) {
         this.context = context;
-        this.promotions = Counter.builder("etcd_server_learner_promote_successes")
-                .description("Learners promoted through this member.")
-                .register(context.meters());
+        this.promotions = new PromotionMeters(context.meters());
     }
 
     @Override
@@ -134,24 +131,12 @@ public final class V3ClusterService implements V3Service {
 
     private CompletableFuture<Result<MemberPromoteResponse>> promote(long id, V3Call call) {
         return change(new MemberChange.Promote(id), call).thenApply(result -> {
-            count(result);
+            promotions.count(result);
             return result.map(members -> MemberPromoteResponse.newBuilder()
                     .setHeader(context.header(0))
                     .addAllMembers(members)
                     .build());
         });
-    }
-
-    private void count(Result<List<Member>> promotion) {
-        if (promotion instanceof Result.Failed<List<Member>>(V3Error error)) {
-            Counter.builder("etcd_server_learner_promote_failures")
-                    .description("Promotions through this member that failed.")
-                    .tag("Reason", error.text())
-                    .register(context.meters())
-                    .increment();
-        } else {
-            promotions.increment();
-        }
     }
 
     // The log does not check who changes members, and a member that had no leader may have admitted the call by

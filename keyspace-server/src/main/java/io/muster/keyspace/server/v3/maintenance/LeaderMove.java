@@ -3,6 +3,7 @@ package io.muster.keyspace.server.v3.maintenance;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.muster.grpc.v3.MoveLeaderResponse;
+import io.muster.keyspace.server.raft.engine.RaftStatus;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -24,22 +25,25 @@ record LeaderMove(V3Context context, long target) {
             return completedFuture(V3Error.BAD_LEADER_TRANSFEREE.result());
         }
         var result = new CompletableFuture<Result<MoveLeaderResponse>>();
+        long term = context.member().status().term();
         CompletableFuture<Boolean> attempt = target == context.member().id()
                 ? completedFuture(true)
                 : context.member().handOver(target);
-        var _ = attempt.thenRun(() -> awaitLeader(result, context.scheduler().nanoTime() + PATIENCE_NANOS));
+        var _ = attempt.thenAccept(
+                begun -> awaitLeader(result, term, context.scheduler().nanoTime() + (begun ? PATIENCE_NANOS : 0)));
         return result;
     }
 
-    // The engine reports the end of its term, not the result of the election.
-    private void awaitLeader(CompletableFuture<Result<MoveLeaderResponse>> result, long deadline) {
-        long leader = context.member().status().leaderId();
-        if (leader == target) {
+    // The engine reports success before it has left its term, and so before the election.
+    private void awaitLeader(CompletableFuture<Result<MoveLeaderResponse>> result, long term, long deadline) {
+        RaftStatus status = context.member().status();
+        if (status.leaderId() == target) {
             result.complete(Result.of(MoveLeaderResponse.getDefaultInstance()));
-        } else if (leader != 0 || context.scheduler().nanoTime() - deadline > 0) {
+        } else if ((status.leaderId() != 0 && status.term() > term)
+                || context.scheduler().nanoTime() - deadline >= 0) {
             result.complete(FAILED.result());
         } else {
-            context.scheduler().after(PAUSE_NANOS, () -> awaitLeader(result, deadline));
+            context.scheduler().after(PAUSE_NANOS, () -> awaitLeader(result, term, deadline));
         }
     }
 }

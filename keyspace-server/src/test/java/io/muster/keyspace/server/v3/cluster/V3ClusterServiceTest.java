@@ -98,8 +98,8 @@ class V3ClusterServiceTest {
                 cluster.meters(1)
                         .get("etcd_server_learner_promote_failures")
                         .tag("Reason", V3Error.LEARNER_NOT_READY.text())
-                        .counter()
-                        .count());
+                        .gauge()
+                        .value());
     }
 
     @Test
@@ -144,8 +144,8 @@ class V3ClusterServiceTest {
                 1,
                 cluster.meters(1)
                         .get("etcd_server_learner_promote_successes")
-                        .counter()
-                        .count());
+                        .gauge()
+                        .value());
     }
 
     private static String unusedUrl() {

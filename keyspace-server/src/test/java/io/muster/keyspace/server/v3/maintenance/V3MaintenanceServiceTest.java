@@ -1,7 +1,5 @@
 package io.muster.keyspace.server.v3.maintenance;
 
-import static io.muster.keyspace.server.raft.TestCluster.await;
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
 import static io.muster.keyspace.server.v3.TestClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -41,7 +39,6 @@ import io.muster.keyspace.server.v3.TestClient;
 import io.muster.keyspace.server.v3.V3Cluster;
 import io.muster.keyspace.server.v3.V3Runtime;
 import io.muster.keyspace.server.v3.call.V3Settings;
-import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -131,11 +128,7 @@ class V3MaintenanceServiceTest {
             assertEquals(V3Error.NOT_LEADER, other.error(move(leader)));
             assertEquals(V3Error.BAD_LEADER_TRANSFEREE, one.error(move(9)));
             one.call(move(leader), MoveLeaderResponse.class);
-            eventually(
-                    "the move",
-                    () -> await(cluster.client(cluster.members().awaitLeader())
-                                    .start(move(follower), MoveLeaderResponse.class))
-                            instanceof Result.Ok<?>);
+            one.call(move(follower), MoveLeaderResponse.class);
             assertEquals(follower, status(one).getLeader());
 
             cluster.stop(leader);
