@@ -13,6 +13,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Gives new revisions to the synced watches, and remembers the last ones.
@@ -26,6 +27,7 @@ final class LiveEvents {
     private static final int RECENT_BYTES = 1 << 20;
 
     private final V3Context context;
+    private final GapScan gaps;
     private final RangeIndex<V3Watch> index;
     private final Map<V3Watch, Group<V3Watch>> watches = new LinkedHashMap<>();
 
@@ -36,7 +38,8 @@ final class LiveEvents {
     private long recentBytes;
     private long revision;
 
-    LiveEvents(V3Context context) {
+    LiveEvents(V3Context context, GapScan gaps) {
+        this.gaps = gaps;
         this.context = context;
         this.index = new RangeIndex<>(context.scheduler()::random);
     }
@@ -81,10 +84,26 @@ final class LiveEvents {
         skipTo(batch.upTo());
     }
 
+    /// Reports each watch whose range has events in a page, with the revision of the first one.
+    void firstEvents(EventPage page, ObjLongConsumer<V3Watch> receiver) {
+        Map<Group<V3Watch>, Long> first = new LinkedHashMap<>();
+        for (Revision stored : page.revisions()) {
+            for (Event event : stored.events()) {
+                index.visit(event.getKv().getKey(), group -> first.putIfAbsent(group, stored.number()));
+            }
+        }
+        first.forEach((group, number) -> group.members().forEach(watch -> receiver.accept(watch, number)));
+    }
+
+    /// Whether a watch can continue at a revision without reading the store.
+    boolean hasAllFrom(long from) {
+        return from >= (recent.isEmpty() ? revision + 1 : recent.getFirst().number());
+    }
+
     /// The events from a revision on, with `prev_kv`; null if they are not in memory.
     @Nullable
     EventPage recent(KeyRange range, long from) {
-        if (recent.isEmpty() || from < recent.getFirst().number()) {
+        if (!hasAllFrom(from)) {
             return null;
         }
         List<Revision> found = new ArrayList<>();
@@ -99,7 +118,7 @@ final class LiveEvents {
                 found.add(new Revision(candidate.number(), events));
             }
         }
-        return new EventPage(found.reversed(), revision + 1, 0);
+        return new EventPage(found.reversed(), Math.max(from, revision + 1), 0);
     }
 
     private long remember(Revision next) {
@@ -143,10 +162,6 @@ final class LiveEvents {
         revision = last;
         recent.clear();
         recentBytes = 0;
-        for (V3Watch watch : watches.keySet()) {
-            if (!watch.lagging && watch.next <= last) {
-                watch.session.backlog().add(watch, Math.max(watch.next, first));
-            }
-        }
+        gaps.add(watches.keySet().stream().filter(watch -> watch.isAt(last - 1)).toList(), first);
     }
 }

@@ -5,6 +5,7 @@ import io.muster.keyspace.server.v3.call.V3Context;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The lagging watches of one stream. They take turns, and each page waits until the client has taken the last one.
@@ -14,6 +15,7 @@ final class WatchBacklog {
     private final WatchSession session;
     private final WatchOutbox outbox;
     private final SequencedSet<V3Watch> watches = new LinkedHashSet<>();
+    private final Set<V3Watch> parked = new LinkedHashSet<>();
     private boolean hasTurn;
 
     /// The watch that has sent only the first fragments of a huge revision. Go's client loses events if any other
@@ -28,20 +30,35 @@ final class WatchBacklog {
     }
 
     boolean isEmpty() {
-        return watches.isEmpty();
+        return watches.isEmpty() && parked.isEmpty();
     }
 
+    /// Adds a watch that has got all its events before a revision.
     void add(V3Watch watch, long from) {
-        watch.next = from;
+        park(watch, from);
+        unpark(watch, from);
+    }
+
+    /// Adds a watch that gets no turns until [#unpark].
+    void park(V3Watch watch, long from) {
+        watch.next = Math.max(watch.next, from);
         watch.lagging = true;
-        watches.add(watch);
+        parked.add(watch);
         loop.usage().lagging.incrementAndGet();
-        requestTurn();
+    }
+
+    /// Gives turns to a parked watch, which has no events before a revision.
+    void unpark(V3Watch watch, long from) {
+        if (parked.remove(watch)) {
+            watch.next = Math.max(watch.next, from);
+            watches.add(watch);
+            requestTurn();
+        }
     }
 
     /// Removes a watch, if it lags, after its last response.
     void remove(V3Watch watch, Runnable lastResponse) {
-        if (watches.remove(watch)) {
+        if (watches.remove(watch) || parked.remove(watch)) {
             watch.lagging = false;
             loop.usage().lagging.decrementAndGet();
         }
@@ -64,6 +81,10 @@ final class WatchBacklog {
     /// @param nextChange above 0 if the page ends inside revision `next`
     void advance(V3Watch watch, List<Event> events, long next, int nextChange) {
         if (!watch.lagging || !session.checkAccess(watch)) {
+            return;
+        }
+        if (!events.isEmpty() && !outbox.hasRoomDespitePause()) {
+            // Other responses have filled the outbox since the turn began. The page is read again.
             return;
         }
         watch.next = next;

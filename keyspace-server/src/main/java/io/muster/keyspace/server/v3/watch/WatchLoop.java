@@ -39,7 +39,7 @@ final class WatchLoop implements Executor {
         this.thread = context.scheduler().newLoop("v3-watch", this::failed);
         this.usage = new WatchUsage(heapBytes, context.meters());
         this.inbox = new RevisionInbox(usage.maxQueuedBytes, () -> execute(this::dispatch));
-        this.live = new LiveEvents(context);
+        this.live = new LiveEvents(context, new GapScan(context, this));
         this.history = new HistoryReads(context, this);
         // etcd waits two to three election timeouts. The least lease TTL is one and a half, rounded up.
         this.leaderlessNanos = TimeUnit.SECONDS.toNanos(context.settings().minLeaseTtl()) * 3 / 2;

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.v3.call.V3Responses;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The responses of one stream that its transport is not ready for. They leave in order, so progress never overtakes
@@ -79,17 +80,19 @@ final class WatchOutbox {
         }
         long emptySize = part.setFragment(true).build().getSerializedSize();
         long size = emptySize;
+        // Like an unsplit response, all fragments go to a ready transport, which has its own limit of memory.
+        Consumer<WatchResponse> sink = isReady() ? this::transmit : this::send;
         for (Event event : events) {
             int eventSize = CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
             if (part.getEventsCount() > 0 && size + eventSize >= fragmentBytes) {
-                send(part.build());
+                sink.accept(part.build());
                 part.clearEvents();
                 size = emptySize;
             }
             part.addEvents(event);
             size += eventSize;
         }
-        send(part.setFragment(more).build());
+        sink.accept(part.setFragment(more).build());
     }
 
     /// Runs a task once the client has taken the responses so far. The task must not send.
@@ -102,6 +105,11 @@ final class WatchOutbox {
         if (held == null) {
             held = new ArrayDeque<>();
         }
+    }
+
+    /// Whether [#hasRoom] is true for a task of [#despitePause].
+    boolean hasRoomDespitePause() {
+        return hasRoom() || (items.isEmpty() && responses.isReady());
     }
 
     /// Lets what a task sends overtake what is held back.

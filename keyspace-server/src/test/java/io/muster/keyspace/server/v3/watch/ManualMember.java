@@ -41,6 +41,7 @@ public final class ManualMember implements V3Dispatcher {
     public final ManualLog log = new ManualLog();
     public final TestClient client = new TestClient(this);
     final ManualScheduler scheduler = new ManualScheduler();
+    Access v2Access = Access.NONE;
     boolean loopPaused;
     boolean readersPaused;
 
@@ -157,7 +158,7 @@ public final class ManualMember implements V3Dispatcher {
                 (_, method, _) -> switch (method.getName()) {
                     case "id", "clusterId" -> 1L;
                     case "status" -> new RaftStatus(MemberRole.FOLLOWER, 2, 0, log.hasLeader ? 2 : 0);
-                    case "access" -> Access.NONE;
+                    case "access" -> v2Access;
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
     }

@@ -83,6 +83,25 @@ class SlowWatchTest {
     }
 
     @Test
+    void idleWatchesShareOnePassOverASnapshot() {
+        for (int i = 0; i < 100; i++) {
+            watching.create(key("quiet" + i)).skip();
+        }
+        member.readersPaused = true;
+        member.log.bySnapshot(() -> {
+            put(15, LARGE);
+            client.put("quiet7", "v");
+            put(15, LARGE);
+        });
+        watching.requestProgress();
+        watching.cancel(8);
+        member.readersPaused = false;
+        member.run();
+        assertEquals(List.of("8@32 canceled", "7@32 quiet7=17", "-1@32"), watching.received());
+        assertTrue(member.log.views < 20, member.log.views + " reads");
+    }
+
+    @Test
     void laggingWatchesTakeTurns() {
         put(30, LARGE);
         member.readersPaused = true;

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.WatchCreateRequest.FilterType;
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.v3.TestClient;
 import io.muster.mvcc.api.V3Error;
 import java.time.Duration;
@@ -222,6 +225,27 @@ class V3WatchServiceTest {
         client.put("quiet", "v");
         watching.stream.setReady(true);
         expect("0@4 quiet=4");
+    }
+
+    @Test
+    void enablingV2AuthCancelsBusyLaggingAndIdleWatches() {
+        member.log.bySnapshot(() -> client.put("old", "v"));
+        member.readersPaused = true;
+        watching.create(key("a"))
+                .create(key("old").setStartRevision(1))
+                .create(key("idle"))
+                .skip();
+        member.v2Access = Access.of(true, List.of(), List.of());
+        member.log
+                .propose(V3Command.newBuilder()
+                        .setPut(PutRequest.newBuilder().setKey(TestClient.bytes("a")))
+                        .build())
+                .join();
+        member.readersPaused = false;
+        String reason = " canceled: rpc error: code = InvalidArgument desc = etcdserver: user name is empty";
+        expect("1@3" + reason, "0@3" + reason);
+        member.advance(Duration.ofMillis(100));
+        expect("2@3" + reason);
     }
 
     @Test
