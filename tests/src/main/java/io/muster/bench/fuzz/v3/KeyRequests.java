@@ -78,6 +78,7 @@ final class KeyRequests {
                 .build();
     }
 
+    /// A transaction with up to this many levels of transactions inside.
     TxnRequest txn(int depth) {
         var txn = TxnRequest.newBuilder();
         for (int i = random.nextInt(3); i > 0; i--) {
@@ -144,11 +145,11 @@ final class KeyRequests {
 
     private RequestOp operation(int depth) {
         var op = RequestOp.newBuilder();
-        return (switch (random.nextInt(depth < 3 ? 10 : 8)) {
+        return (switch (random.nextInt(depth > 0 ? 10 : 8)) {
                     case 0, 1, 2 -> op.setRequestRange(range());
                     case 3, 4, 5, 6 -> op.setRequestPut(put());
                     case 7 -> op.setRequestDeleteRange(delete());
-                    default -> op.setRequestTxn(txn(depth + 1));
+                    default -> op.setRequestTxn(txn(depth - 1));
                 })
                 .build();
     }

@@ -74,7 +74,8 @@ final class RandomRequests {
         if (draw < 450) {
             return keys.put();
         }
-        return draw < 720 ? keys.range() : keys.txn(0);
+        // etcd 3.4 ignores the alarm in nested transactions (its issue 22140), after which the stores would differ.
+        return draw < 720 ? keys.range() : keys.txn(alarmed ? 0 : 3);
     }
 
     private Message lease() {
