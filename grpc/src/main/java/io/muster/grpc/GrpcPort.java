@@ -90,7 +90,7 @@ public final class GrpcPort implements AutoCloseable {
                 connection.close();
                 return;
             }
-            if (running == null) {
+            if (running == null || running.isCompletedExceptionally()) {
                 // The thread that serves all connections must not wait for this.
                 running = CompletableFuture.supplyAsync(
                         () -> GrpcServer.start(services.get(), limits, entrance), task -> Thread.ofPlatform()

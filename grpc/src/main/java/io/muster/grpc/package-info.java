@@ -6,6 +6,7 @@
 ///
 /// Every method gets the rules of `io.muster.admission`. `ConnectionGuard` and `StreamGuard` apply the client timeout
 /// and count frames against the budgets; `SingleCall` and `StreamCall` count parsed requests and unsent responses.
+/// `ClientPolicy` separates a public service with short calls from a member, whose streams may be idle or slow.
 @NullMarked
 package io.muster.grpc;
 

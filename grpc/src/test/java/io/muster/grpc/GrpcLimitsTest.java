@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.BytesValue;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -25,6 +26,7 @@ class GrpcLimitsTest {
     private static final Duration SHORT = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofHours(1);
     private static final int BUDGET = 256 << 10;
+    private static final ClientPolicy LENIENT = new ClientPolicy(Duration.ZERO, Duration.ZERO, Duration.ZERO, false);
 
     private interface Scenario {
         void run(TestPort port, FrameClient client) throws Exception;
@@ -208,6 +210,66 @@ class GrpcLimitsTest {
         });
     }
 
+    @Test
+    void lenientPortKeepsSilentAndStalledStreamsUntilMemoryIsScarce() throws Exception {
+        run(SHORT, LENIENT, (port, client) -> {
+            int silent = client.open(STREAM);
+            int stalled = client.open(STREAM);
+            client.flush();
+            var _ = port.nextStream();
+            Stream.Answers<BytesValue> responses = port.nextStream().responses();
+            responses.send(FrameClient.value(BUDGET / 3));
+
+            // Each of these takes at least one check of the client timeout.
+            for (int check = 0; check < 3; check++) {
+                assertEquals("CANCEL", client.outcome(client.open(ECHO)));
+            }
+            assertFalse(client.isReset(stalled));
+
+            responses.send(FrameClient.value(BUDGET / 3));
+            assertEquals("INTERNAL_ERROR", client.outcome(stalled));
+            assertFalse(client.isReset(silent));
+        });
+    }
+
+    @Test
+    void lenientPortRejectsWithAStatusAndKeepsRoomForUnaryCalls() throws Exception {
+        run(LONG, LENIENT, (_, client) -> {
+            int last = 0;
+            for (int call = 0; call < 50; call++) {
+                last = client.open(STREAM);
+            }
+            assertEquals("UNAVAILABLE", client.outcome(last));
+            assertEquals("OK", echo(client, 1));
+
+            int large = client.open(ECHO);
+            client.data(large, Arrays.copyOf(message(500_000), 10), false);
+            for (int frame = 0; frame < 20; frame++) {
+                client.data(large, new byte[16_000], false);
+            }
+            assertEquals("RESOURCE_EXHAUSTED", client.outcome(large));
+        });
+    }
+
+    @Test
+    void lenientPortAllowsManyCancellationsAndPings() throws Exception {
+        run(LONG, LENIENT, (_, client) -> {
+            for (int call = 0; call < 500; call++) {
+                client.frame(Http2FrameTypes.RST_STREAM, 0, client.open(STREAM), new byte[] {0, 0, 0, 8});
+                client.frame(Http2FrameTypes.PING, 0, 0, new byte[8]);
+            }
+            assertEquals("OK", echo(client, 1));
+        });
+    }
+
+    @Test
+    void clientThatIgnoresPingsIsDisconnected() throws Exception {
+        run(LONG, new ClientPolicy(Duration.ZERO, SHORT, SHORT, false), (_, client) -> {
+            int stream = client.open(STREAM);
+            assertDisconnects(() -> client.outcome(stream + 2));
+        });
+    }
+
     private static String echo(FrameClient client, int size) throws Exception {
         int stream = client.open(ECHO);
         client.data(stream, message(size), true);
@@ -221,7 +283,11 @@ class GrpcLimitsTest {
     }
 
     private static void run(Duration timeout, Scenario scenario) throws Exception {
-        try (TestPort port = new TestPort(BUDGET, timeout, null)) {
+        run(timeout, ClientPolicy.STRICT, scenario);
+    }
+
+    private static void run(Duration timeout, ClientPolicy policy, Scenario scenario) throws Exception {
+        try (TestPort port = new TestPort(BUDGET, timeout, null, policy)) {
             try (FrameClient client = new FrameClient(port.address())) {
                 scenario.run(port, client);
             }

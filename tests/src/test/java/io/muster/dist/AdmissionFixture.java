@@ -2,6 +2,7 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.admission.Audience;
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
@@ -116,9 +117,11 @@ abstract class AdmissionFixture {
         stillServes();
         token = new V2Client(url(4)).get("/new").body().replaceAll(".*/", "");
         // gRPC starts with its first client.
-        Eventually.await("the status UNIMPLEMENTED", LIMIT, () -> RawHttp.grpcEnd(
-                        open(discovery, RawHttp.grpcCall("/no.Service/Method", 0, "")))
-                .contains("grpc-status\2" + 12));
+        for (Port port : List.of(discovery, client, new Port(first + 3, "", ""))) {
+            Eventually.await("the status UNIMPLEMENTED", LIMIT, () -> RawHttp.grpcEnd(
+                            open(port, RawHttp.grpcCall("/no.Service/Method", 0, "")))
+                    .contains("grpc-status\2" + 12));
+        }
         List<DeclaredRoute> all = programs.stream()
                 .flatMap(program -> DeclaredRoute.in(program.output()).stream())
                 .toList();
@@ -166,7 +169,7 @@ abstract class AdmissionFixture {
     }
 
     Port port(DeclaredRoute route) {
-        return Objects.requireNonNull(ports.get(route.port()));
+        return route.route().audience() == Audience.V3_USERS ? client : Objects.requireNonNull(ports.get(route.port()));
     }
 
     String url(int offset) {

@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -80,6 +81,9 @@ class AdmissionIT extends AdmissionFixture {
         // The first two fields: the range of all tokens, a key and its value, or a name and its password.
         String fields = "\12\20/_etcd/registry/\22\20/_etcd/registry0";
         for (DeclaredRoute each : grpc) {
+            if (each.route().audience() == Audience.V3_USERS) {
+                continue;
+            }
             boolean watch = each.route().path().endsWith("/Watch");
             String message = watch ? "\12" + (char) fields.length() + fields : fields;
             String response = RawHttp.grpcEnd(open(
@@ -88,6 +92,36 @@ class AdmissionIT extends AdmissionFixture {
             assertTrue(
                     response.matches(watch ? "(?s).*tokens cannot be listed.*" : "(?s).*grpc-status\1[379].*"),
                     each + ": " + response);
+        }
+    }
+
+    /// The member has v2 auth enabled, so v3 needs v2's root.
+    @Test
+    void v3WithoutCredentialsServesOnlyDescriptions() throws IOException {
+        Set<String> served = new TreeSet<>();
+        for (DeclaredRoute each : grpc) {
+            String path = each.route().path();
+            if (each.route().audience() == Audience.V3_USERS) {
+                // A watch of the key "x". Other methods get an empty message.
+                String message = path.equals("/etcdserverpb.Watch/Watch") ? "\12\3\12\1x" : "";
+                String response = RawHttp.grpcEnd(
+                        open(client, RawHttp.grpcCall(path, message.length(), message) + RawHttp.grpcLast()));
+                if (!response.matches("(?s).*(user name is empty|authentication|permission denied).*")) {
+                    served.add(path);
+                }
+            }
+        }
+        assertEquals(
+                Set.of(
+                        "/etcdserverpb.Cluster/MemberList",
+                        "/grpc.health.v1.Health/Check",
+                        "/grpc.health.v1.Health/Watch"),
+                served);
+        for (DeclaredRoute each : http) {
+            if (each.route().audience() == Audience.V3_USERS) {
+                String response = send(client, "POST", each.path(token), "", "{\"key\":\"eA==\"}");
+                assertTrue(response.contains("user name is empty"), each + ": " + response);
+            }
         }
     }
 
@@ -170,7 +204,7 @@ class AdmissionIT extends AdmissionFixture {
         }
         List<Socket> calls = new ArrayList<>();
         for (DeclaredRoute each : grpc) {
-            calls.add(open(discovery, RawHttp.grpcCall(each.route().path(), 50_000, "")));
+            calls.add(open(port(each), RawHttp.grpcCall(each.route().path(), 50_000, "")));
         }
         Eventually.polling("slow clients to be disconnected", Duration.ofMillis(250))
                 .atMost(LIMIT)
@@ -270,7 +304,7 @@ class AdmissionIT extends AdmissionFixture {
 
     private void callFails(int status, DeclaredRoute route, int length, String message) throws IOException {
         String trailers = RawHttp.grpcEnd(
-                open(discovery, RawHttp.grpcCall(route.route().path(), length, message) + RawHttp.grpcLast()));
+                open(port(route), RawHttp.grpcCall(route.route().path(), length, message) + RawHttp.grpcLast()));
         assertTrue(trailers.contains("grpc-status\1" + status), route + ": " + trailers);
     }
 

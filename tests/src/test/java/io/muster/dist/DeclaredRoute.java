@@ -39,6 +39,12 @@ record DeclaredRoute(String port, Route route) {
         return route.path()
                 .replace("{token}", token)
                 .replaceAll("\\{\\w+}", "x")
-                .replace("*", route.audience() == Audience.UPSTREAM_USERS ? "v2/keys/x" : "x");
+                .replace(
+                        "*",
+                        switch (route.audience()) {
+                            case UPSTREAM_USERS -> "v2/keys/x";
+                            case V3_USERS -> "kv/range";
+                            default -> "x";
+                        });
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.server.config.ServerAddresses;
 import io.muster.keyspace.server.config.ServerUrl;
 import io.muster.keyspace.server.process.ListenSockets;
 import io.muster.keyspace.server.process.Reason;
@@ -54,10 +55,22 @@ public final class ClientSockets implements AutoCloseable {
     ///
     /// @param tls the TLS of connections to `https` addresses; null when there are none
     List<HttpServerSetup.Listener> listeners(List<ServerUrl> endpoints, @Nullable ServerTls tls) {
+        return listeners(endpoints, List.of(), tls);
+    }
+
+    /// The same for the client URLs.
+    List<HttpServerSetup.Listener> listeners(ServerAddresses addresses, @Nullable ServerTls tls) {
+        return listeners(addresses.listenClients(), addresses.grpcOnly(), tls);
+    }
+
+    private List<HttpServerSetup.Listener> listeners(
+            List<ServerUrl> endpoints, List<ServerUrl> grpcOnly, @Nullable ServerTls tls) {
         List<HttpServerSetup.Listener> listeners = new ArrayList<>();
         for (int i = 0; i < channels.size(); i++) {
-            listeners.add(HttpServerSetup.Listener.on(
-                    channels.get(i), endpoints.get(i).secure() ? tls : null));
+            ServerSocketChannel channel = channels.get(i);
+            ServerUrl url = endpoints.get(i);
+            listeners.add(
+                    new HttpServerSetup.Listener(() -> channel, url.secure() ? tls : null, grpcOnly.contains(url)));
         }
         return listeners;
     }

@@ -112,7 +112,7 @@ public final class KeyspaceServer implements RunningServer {
         ClientApi api;
         try {
             api = ClientApi.start(
-                    sockets.listeners(config.addresses().listenClients(), tls.clients()),
+                    sockets.listeners(config.addresses(), tls.clients()),
                     member,
                     origin,
                     config.clients(),

@@ -56,7 +56,7 @@ public final class ProxyServer implements RunningServer {
             throws InterruptedException {
         ClusterEndpoints endpoints = new ClusterEndpoints(file, known, listed(config), config.proxy(), tls.toPeers());
         ProxyPort port = ProxyPort.start(
-                sockets.listeners(config.addresses().listenClients(), tls.metricsAndProxy()),
+                sockets.listeners(config.addresses(), tls.metricsAndProxy()),
                 endpoints,
                 tls.toClientPorts(),
                 config.proxy(),

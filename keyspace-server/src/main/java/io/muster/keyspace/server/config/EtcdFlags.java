@@ -74,7 +74,11 @@ public final class EtcdFlags {
                 obeyed("election-timeout", COUNT, "1000", "election timeout in milliseconds"),
                 obeyed("listen-peer-urls", URLS, "http://localhost:2380,http://localhost:7001", "peer listen URLs"),
                 obeyed("listen-client-urls", URLS, "http://localhost:2379,http://localhost:4001", "client listen URLs"),
-                obeyed("listen-client-http-urls", URLS, "", "listen URLs that replace --listen-client-urls for HTTP"),
+                obeyed(
+                        "listen-client-http-urls",
+                        URLS,
+                        "",
+                        "HTTP listen URLs; --listen-client-urls then serves only gRPC"),
                 obeyed("listen-metrics-urls", URLS, "", "additional URLs for metrics and health checks (etcd 3.4)"),
                 obeyed("max-snapshots", COUNT, "5", "snapshot files to retain, at least 2; 0 retains all"),
                 obeyed("max-wals", COUNT, "5", "WAL files to retain, or more if still needed; 0 retains all"),

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 /// @param advertisePeers addresses that other members get
 /// @param namesPeers whether the configuration names them, or they are a default
 /// @param listenClients listening addresses for clients
+/// @param grpcOnly those of `listenClients` that serve no HTTP/1.1
 /// @param advertiseClients addresses that clients get
 /// @param listenMetrics listening addresses for monitoring alone
 public record ServerAddresses(
@@ -19,6 +20,7 @@ public record ServerAddresses(
         List<ServerUrl> advertisePeers,
         boolean namesPeers,
         List<ServerUrl> listenClients,
+        List<ServerUrl> grpcOnly,
         List<ServerUrl> advertiseClients,
         List<ServerUrl> listenMetrics) {
     private static final String ETCD3_PEER_URL = "http://localhost:2380";
@@ -40,11 +42,14 @@ public record ServerAddresses(
                 listenPeers = advertisePeers;
             }
         }
+        List<ServerUrl> http = reading.listenHttp();
+        List<ServerUrl> grpcOnly = reading.listenGrpc(http);
         return new ServerAddresses(
                 listenPeers,
                 advertisePeers,
                 namesPeers,
-                reading.listenClients(),
+                Stream.concat(http.stream(), grpcOnly.stream()).toList(),
+                grpcOnly,
                 reading.advertise("advertise-client-urls", "addr", ""),
                 values.isGiven("listen-metrics-urls")
                         ? ServerUrl.parseAll(values.text("listen-metrics-urls"))
@@ -63,13 +68,22 @@ public record ServerAddresses(
             return values.dialect() != Dialect.V0_4 && listed.equals(List.of(ETCD3_PEER_URL));
         }
 
-        List<ServerUrl> listenClients() {
-            if (!values.isGiven("listen-client-http-urls")) {
-                return listen("listen-client-urls", "bind-addr", "addr", "");
+        List<ServerUrl> listenHttp() {
+            return values.isGiven("listen-client-http-urls")
+                    ? ServerUrl.parseAll(values.text("listen-client-http-urls"))
+                    : listen("listen-client-urls", "bind-addr", "addr", "");
+        }
+
+        // An address in both flags serves both protocols.
+        List<ServerUrl> listenGrpc(List<ServerUrl> http) {
+            if (!values.isGiven("listen-client-http-urls")
+                    || !values.isGiven("listen-client-urls")
+                    || !values.isOn("enable-v3")) {
+                return List.of();
             }
-            values.warn("--listen-client-http-urls leaves only gRPC on --listen-client-urls, and Muster has no v3"
-                    + " API, so it does not listen there; remove --listen-client-http-urls to serve HTTP there");
-            return ServerUrl.parseAll(values.text("listen-client-http-urls"));
+            return ServerUrl.parseAll(values.text("listen-client-urls")).stream()
+                    .filter(url -> http.stream().noneMatch(url::overlaps))
+                    .toList();
         }
 
         // Without a listening address, the port of the advertised one is used on every address of the

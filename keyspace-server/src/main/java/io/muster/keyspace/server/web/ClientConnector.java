@@ -45,17 +45,19 @@ public final class ClientConnector extends ChannelConnector {
 
     private final PortUsage usage;
     private final boolean handshakeMayBlock;
+    private final boolean grpcOnly;
     private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
 
-    /// @param tls the TLS setup of the connections; null for plain ones
     /// @param usage the usage of the port
-    ClientConnector(
-            Server server,
-            HttpConfiguration http,
-            HttpServerSetup.SocketSource socket,
-            @Nullable ServerTls tls,
-            PortUsage usage) {
-        super(server, new Resuming(server), -1, socket, factories(new VerbatimConnection.Factory(http, usage), tls));
+    ClientConnector(Server server, HttpConfiguration http, HttpServerSetup.Listener listener, PortUsage usage) {
+        super(
+                server,
+                new Resuming(server),
+                -1,
+                listener.socket(),
+                factories(new VerbatimConnection.Factory(http, usage), listener.tls()));
+        ServerTls tls = listener.tls();
+        this.grpcOnly = listener.grpcOnly();
         this.usage = usage;
         this.handshakeMayBlock = tls != null && tls.handshakeMayBlock();
         getSelectorManager().addEventListener(new Doorway(usage));
@@ -71,6 +73,12 @@ public final class ClientConnector extends ChannelConnector {
         return tls == null
                 ? new ConnectionFactory[] {http}
                 : new ConnectionFactory[] {tls.before(http.getProtocol()), http};
+    }
+
+    /// Whether a request has arrived at an address that is reserved for gRPC.
+    static boolean isGrpcOnly(Request request) {
+        return request.getConnectionMetaData().getConnector() instanceof ClientConnector connector
+                && connector.grpcOnly;
     }
 
     /// Runs a task that does not block on the thread that serves the request's connection.

@@ -50,6 +50,11 @@ public class EntryHandler extends Handler.Wrapper {
         if (usage.refuses(request, response, callback)) {
             return true;
         }
+        if (ClientConnector.isGrpcOnly(request)) {
+            PlainText.sendAndClose(
+                    421, "this address serves only gRPC; use one of --listen-client-http-urls\n", response, callback);
+            return true;
+        }
         if (hosts.forbid(request)) {
             PlainText.sendAndClose(421, AllowedHosts.refusal(request), response, callback);
             return true;

@@ -57,7 +57,12 @@ public final class HttpServerSetup {
     /// A listening socket and the TLS setup of its connections.
     ///
     /// @param tls null for plain connections
-    public record Listener(SocketSource socket, @Nullable ServerTls tls) {
+    /// @param grpcOnly whether to reject HTTP/1.1
+    public record Listener(SocketSource socket, @Nullable ServerTls tls, boolean grpcOnly) {
+        public Listener(SocketSource socket, @Nullable ServerTls tls) {
+            this(socket, tls, false);
+        }
+
         /// A listener on a socket that is already bound.
         public static Listener on(ServerSocketChannel socket, @Nullable ServerTls tls) {
             return new Listener(() -> socket, tls);
@@ -111,7 +116,7 @@ public final class HttpServerSetup {
 
     private static ServerConnector connector(
             Server server, HttpConfiguration http, Listener listener, PortUsage usage) {
-        ServerConnector connector = new ClientConnector(server, http, listener.socket(), listener.tls(), usage);
+        ServerConnector connector = new ClientConnector(server, http, listener, usage);
         connector.setIdleTimeout(IDLE_MAX.toMillis());
         return connector;
     }

@@ -25,6 +25,7 @@ import io.muster.keyspace.server.raft.engine.AppendStats;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.RaftProgress;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
+import io.muster.keyspace.server.tls.ServerTls;
 import io.muster.keyspace.server.v3.call.V3Settings;
 import io.muster.keyspace.server.v3.port.V3Port;
 import io.muster.keyspace.server.web.HttpServerSetup;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The client API of a member without a group, on a real port: all of HTTP, none of Raft. Nothing expires unless
 /// somebody asks for something, or time is made to pass.
@@ -62,7 +64,8 @@ public final class LocalServer implements AutoCloseable, MemberView {
     private volatile Duration engineStall = Duration.ZERO;
     private volatile DiskReport disk = new DiskReport(Duration.ZERO, 1L << 40, null);
 
-    private LocalServer(ManualClock clock, ClientSettings settings) throws IOException {
+    private LocalServer(ManualClock clock, ClientSettings settings, V3Port.Source v3, @Nullable ServerTls tls)
+            throws IOException {
         this.clock = clock;
         this.local = new LocalKeyspace(clock);
         this.keyspace = new CountedKeyspace(local);
@@ -70,13 +73,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1024);
         url = "http://127.0.0.1:" + socket.socket().getLocalPort();
         api = ClientApi.start(
-                List.of(HttpServerSetup.Listener.on(socket, null)),
+                List.of(HttpServerSetup.Listener.on(socket, tls)),
                 this,
                 "",
                 settings,
-                new V3Port.Source(V3Settings.DEFAULT, () -> {
-                    throw new AssertionError("a v2 test has started the v3 API");
-                }),
+                v3,
                 clock,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 BCrypt.MIN_COST);
@@ -87,7 +88,16 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     static LocalServer start(ManualClock clock, ClientSettings settings) throws IOException {
-        return new LocalServer(clock, settings);
+        V3Port.Source unused = new V3Port.Source(V3Settings.DEFAULT, () -> {
+            throw new AssertionError("a v2 test has started the v3 API");
+        });
+        return new LocalServer(clock, settings, unused, null);
+    }
+
+    /// A port with a v3 API of the test's own.
+    public static LocalServer start(ClientSettings settings, V3Port.Source v3, @Nullable ServerTls tls)
+            throws IOException {
+        return new LocalServer(new ManualClock(), settings, v3, tls);
     }
 
     static LocalServer start(int maxRequestBytes) throws IOException {

@@ -1,0 +1,114 @@
+package io.muster.keyspace.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.muster.grpc.v3.MaintenanceGrpc;
+import io.muster.grpc.v3.StatusRequest;
+import io.muster.keyspace.server.Servers.Place;
+import io.muster.testing.Eventually;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.net.Socket;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Where members and proxies serve gRPC and the gateway, by their flags.
+@Tag("integration")
+class V3ListenersTest {
+    private static final String KEY = "{\"key\":\"YQ==\"}";
+
+    @TempDir
+    Path root;
+
+    @Test
+    void proxyForwardsTheGatewayAndExplainsGrpc() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place member = servers.place("m");
+            servers.start(member, "--compat=3.5", "--enable-v2=false");
+            Place proxy = servers.place("proxy");
+            servers.startProxy(proxy, "--proxy=readonly", "--initial-cluster=" + member.listed());
+            Eventually.await("a range", () -> post(servers, proxy, "/v3/kv/range") == 200);
+
+            assertEquals(501, post(servers, proxy, "/v3/kv/put"));
+            try (Socket watch = new Socket("127.0.0.1", proxy.client())) {
+                watch.setSoTimeout(60_000);
+                String body = "{\"create_request\":" + KEY + "}";
+                watch.getOutputStream()
+                        .write(("POST /v3/watch HTTP/1.0\r\nContent-Length: " + body.length() + "\r\n\r\n" + body)
+                                .getBytes(StandardCharsets.UTF_8));
+                BufferedReader lines =
+                        new BufferedReader(new InputStreamReader(watch.getInputStream(), StandardCharsets.UTF_8));
+                assertTrue(lines.lines().anyMatch(line -> line.contains("\"created\":true")));
+                assertEquals(200, post(servers, member, "/v3/kv/put"));
+                assertTrue(lines.lines().anyMatch(line -> line.contains("\"events\"")));
+            }
+            String rejection = rejection(proxy);
+            assertTrue(rejection.matches("UNIMPLEMENTED.*use the client URLs of the members.*"), rejection);
+            assertEquals(
+                    "{\"etcdserver\":\"3.5.30\",\"etcdcluster\":\"3.5.0\"}",
+                    servers.get(proxy.clientUrl() + "/version").body());
+        }
+    }
+
+    @Test
+    void httpUrlsLeaveOnlyGrpcOnTheClientUrls() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place grpc = servers.place("m");
+            Place http = servers.place("http");
+            servers.start(grpc, "--listen-client-http-urls=" + http.clientUrl(), "--enable-grpc-gateway=false");
+
+            assertEquals("3.5.30", version(grpc));
+            HttpResponse<String> misplaced = servers.get(grpc.clientUrl() + "/v2/keys");
+            assertEquals(421, misplaced.statusCode());
+            assertTrue(misplaced.body().contains("--listen-client-http-urls"), misplaced.body());
+            assertEquals(200, servers.get(http.clientUrl() + "/version").statusCode());
+            assertEquals(404, post(servers, http, "/v3/kv/range"));
+        }
+    }
+
+    @Test
+    void disabledV3ClosesBothTransports() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Place member = servers.place("m");
+            servers.start(member, "--enable-v3=false");
+
+            assertEquals(404, post(servers, member, "/v3/kv/range"));
+            String rejection = rejection(member);
+            assertTrue(rejection.matches("UNIMPLEMENTED.*--enable-v3.*"), rejection);
+        }
+    }
+
+    private static int post(Servers servers, Place to, String path) throws Exception {
+        return servers.send("POST", to, path, "application/json", KEY).statusCode();
+    }
+
+    private static String rejection(Place place) {
+        return String.valueOf(
+                assertThrows(StatusRuntimeException.class, () -> version(place)).getMessage());
+    }
+
+    private static String version(Place place) {
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress(
+                        "127.0.0.1", place.client(), InsecureChannelCredentials.create())
+                .build();
+        try {
+            return MaintenanceGrpc.newBlockingStub(channel)
+                    .withDeadlineAfter(60, TimeUnit.SECONDS)
+                    .status(StatusRequest.getDefaultInstance())
+                    .getVersion();
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+}
