@@ -174,6 +174,12 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             }
         }
 
+        // After a ping has timed out, gRPC resets the streams without a flush, and waits for those frames to be sent.
+        @Override
+        public void onGoAwaySent(int lastStreamId, long errorCode, ByteBuf debugData) {
+            context.executor().execute(() -> context.channel().flush());
+        }
+
         @Override
         public void onStreamClosed(Http2Stream stream) {
             StreamUsage usage = streams.remove(stream.id());

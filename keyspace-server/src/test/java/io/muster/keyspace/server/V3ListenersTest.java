@@ -14,6 +14,7 @@ import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -41,7 +42,7 @@ class V3ListenersTest {
             Eventually.await("a range", () -> post(servers, proxy, "/v3/kv/range") == 200);
 
             assertEquals(501, post(servers, proxy, "/v3/kv/put"));
-            try (Socket watch = new Socket("127.0.0.1", proxy.client())) {
+            try (Socket watch = new Socket(InetAddress.getLoopbackAddress(), proxy.client())) {
                 watch.setSoTimeout(60_000);
                 String body = "{\"create_request\":" + KEY + "}";
                 watch.getOutputStream()

@@ -23,6 +23,7 @@ import io.muster.keyspace.server.v3.port.ScriptedPort.Served;
 import io.muster.mvcc.api.V3Error;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Collections;
 import java.util.Optional;
@@ -50,7 +51,7 @@ class GatewayRoutesTest {
 
     @BeforeEach
     void connect() throws IOException {
-        socket = new Socket("127.0.0.1", port.uri("").getPort());
+        socket = new Socket(InetAddress.getLoopbackAddress(), port.uri("").getPort());
         socket.setSoTimeout(TIMEOUT_SECONDS * 1000);
     }
 
