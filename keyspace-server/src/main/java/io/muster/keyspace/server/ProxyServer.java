@@ -37,7 +37,7 @@ public final class ProxyServer implements RunningServer {
     /// Starts a proxy. If it finds no members at first, it continues to search.
     static ProxyServer start(ServerConfig config, ServerTlsSetup tls, ClientSockets sockets)
             throws StartFailure, InterruptedException {
-        LOG.info("proxy: this proxy supports v2 API only!");
+        LOG.info("proxy: this proxy forwards the v2 API and the v3 JSON gateway, but not gRPC");
         try {
             ClusterFile file = ClusterFile.in(config.dataDir());
             Optional<List<String>> remembered = file.read();

@@ -19,6 +19,7 @@ import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,15 @@ class V3ListenersTest {
             servers.start(member, "--compat=3.5", "--enable-v2=false");
             Place proxy = servers.place("proxy");
             servers.startProxy(proxy, "--proxy=readonly", "--initial-cluster=" + member.listed());
-            Eventually.await("a range", () -> post(servers, proxy, "/v3/kv/range") == 200);
+            Eventually.await(
+                    "a range",
+                    Duration.ofSeconds(30),
+                    () -> {
+                        HttpResponse<String> range =
+                                servers.send("POST", proxy, "/v3/kv/range", "application/json", KEY);
+                        return range.statusCode() + " " + range.body();
+                    },
+                    response -> response.startsWith("200 {\"header\""));
 
             assertEquals(501, post(servers, proxy, "/v3/kv/put"));
             try (Socket watch = new Socket(InetAddress.getLoopbackAddress(), proxy.client())) {
