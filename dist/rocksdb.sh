@@ -19,6 +19,8 @@ jar=$(echo rocksdbjni-*.jar)
 "$jdk/bin/jar" --extract --file "$jar" org "$library"
 [ -s "$library" ] || { echo "$jar has no $library." >&2 && exit 1; }
 chmod 644 "$library"
+# the name that RocksDB looks for in a given directory
+mv "$library" "librocksdbjni${library#librocksdb}"
 rm "$jar"
 "$jdk/bin/jar" --create --file "$jar" --no-manifest --date "$2" org
 rm -r org
