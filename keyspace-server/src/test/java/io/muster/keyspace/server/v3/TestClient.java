@@ -28,6 +28,7 @@ public final class TestClient implements V3Client {
     private final @Nullable String token;
     private final @Nullable String certificateName;
     private final boolean requiresLeader;
+    private boolean viaGateway;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     public TestClient(V3Dispatcher dispatcher) {
@@ -48,6 +49,13 @@ public final class TestClient implements V3Client {
 
     public TestClient withCertificate(String name) {
         return new TestClient(dispatcher, token, name, requiresLeader);
+    }
+
+    /// Must be the last modifier.
+    public TestClient throughGateway() {
+        var client = new TestClient(dispatcher, token, certificateName, requiresLeader);
+        client.viaGateway = true;
+        return client;
     }
 
     public TestClient requiringLeader() {
@@ -134,7 +142,7 @@ public final class TestClient implements V3Client {
 
     @Override
     public boolean viaGateway() {
-        return false;
+        return viaGateway;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.v3.call.V3Requests;
 import io.muster.keyspace.server.v3.call.V3Responses;
+import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,12 @@ public final class TestStream<Q, A> implements V3Responses<A>, AutoCloseable {
         TestCluster.eventually("a response", () -> !received.isEmpty() || end.isDone());
         assertFalse(received.isEmpty(), () -> "the call ended: " + end.join());
         return received.remove();
+    }
+
+    /// Waits for the next response, or the error that ends the call.
+    public Result<A> nextOrError() {
+        TestCluster.eventually("a response", () -> !received.isEmpty() || end.isDone());
+        return received.isEmpty() ? end.join().orElseThrow().result() : Result.of(received.remove());
     }
 
     /// The responses that have arrived and were not taken yet.

@@ -25,6 +25,9 @@ final class JwtTokens implements TokenIssuer {
 
     private record Claims(Identity identity, Instant expires) {}
 
+    // Not the log's clock, because other programs may issue or check these tokens.
+    private final InstantSource clock = InstantSource.system();
+
     private final V3Context context;
     private final TokenOptions.JwtType options;
     private final JWTVerifier verifier;
@@ -39,7 +42,6 @@ final class JwtTokens implements TokenIssuer {
     JwtTokens(V3Context context, TokenOptions.JwtType options) {
         this.context = context;
         this.options = options;
-        InstantSource clock = context.log()::now;
         this.verifier = ((JWTVerifier.BaseVerification)
                         JWT.require(options.keys().algorithm()))
                 .build(clock.withZone(ZoneOffset.UTC));
@@ -54,7 +56,7 @@ final class JwtTokens implements TokenIssuer {
                 () -> Result.of(JWT.create()
                         .withClaim("username", identity.getUser())
                         .withClaim("revision", identity.getAuthRevision())
-                        .withExpiresAt(context.log().now().plus(options.ttl()))
+                        .withExpiresAt(clock.instant().plus(options.ttl()))
                         .sign(options.keys().algorithm())),
                 context.readers());
     }
@@ -92,7 +94,7 @@ final class JwtTokens implements TokenIssuer {
     }
 
     private CompletableFuture<Result<Identity>> accept(Claims claims, Requires requires) {
-        if (!context.log().now().isBefore(claims.expires())) {
+        if (!clock.instant().isBefore(claims.expires())) {
             return CompletableFuture.completedFuture(V3Error.INVALID_TOKEN.result());
         }
         Identity identity = claims.identity();

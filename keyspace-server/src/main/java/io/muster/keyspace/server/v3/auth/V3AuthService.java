@@ -235,16 +235,18 @@ public final class V3AuthService implements V3Service {
     /// @param isOwn whether a user without the root role may read it
     private <A extends Message> CompletableFuture<Result<A>> read(
             V3Call call, Predicate<StoredUser> isOwn, Function<AuthState, Result<A>> query) {
-        return context.read(true, view -> {
-            AuthState auth = view.state().auth();
-            StoredUser caller = auth.user(call.identity().getUser());
-            V3Error denied = context.check(
-                    call.identity(), caller != null && isOwn.test(caller) ? Requires.USER : Requires.ROOT);
-            if (denied != null) {
-                return denied.result();
-            }
-            return query.apply(auth);
-        });
+        return context.log()
+                .linearize()
+                .thenApply(ready -> ready.flatMap(state -> {
+                    AuthState auth = state.auth();
+                    StoredUser caller = auth.user(call.identity().getUser());
+                    V3Error denied = context.check(
+                            call.identity(), caller != null && isOwn.test(caller) ? Requires.USER : Requires.ROOT);
+                    if (denied != null) {
+                        return denied.result();
+                    }
+                    return query.apply(auth);
+                }));
     }
 
     private CompletableFuture<Result<Message>> propose(AuthCommand.Builder command, V3Call call) {

@@ -1,0 +1,224 @@
+package io.muster.keyspace.server.v3.auth;
+
+import static io.muster.keyspace.server.v3.auth.AuthCalls.call;
+import static io.muster.keyspace.server.v3.auth.AuthCalls.credentials;
+import static io.muster.keyspace.server.v3.auth.AuthCalls.login;
+import static io.muster.keyspace.server.v3.auth.AuthCalls.request;
+import static io.muster.mvcc.api.V3Error.PERMISSION_DENIED;
+import static io.muster.mvcc.api.V3Error.USER_EMPTY;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import at.favre.lib.crypto.bcrypt.BCrypt;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.muster.grpc.v3.AuthDisableRequest;
+import io.muster.grpc.v3.LeaseKeepAliveRequest;
+import io.muster.grpc.v3.LeaseKeepAliveResponse;
+import io.muster.grpc.v3.TxnRequest;
+import io.muster.grpc.v3.WatchRequest;
+import io.muster.grpc.v3.WatchResponse;
+import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.keyspace.server.v3.TestClient;
+import io.muster.keyspace.server.v3.TestStream;
+import io.muster.keyspace.server.v3.V3Cluster;
+import io.muster.keyspace.server.v3.call.V3Method;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Calls every method of the dispatcher. One that is not listed here must deny a user without permissions.
+@Tag("integration")
+class EveryMethodTest {
+    private static final Set<String> PUBLIC =
+            Set.of("Auth/Authenticate", "Cluster/MemberList", "Health/Check", "Health/Watch");
+    private static final Set<String> ANY_USER = Set.of(
+            "Lease/LeaseGrant",
+            "Lease/LeaseRevoke",
+            "Lease/LeaseKeepAlive",
+            "Lease/LeaseTimeToLive",
+            "Lease/LeaseLeases",
+            "Maintenance/Status",
+            "Maintenance/Alarm");
+
+    private V3Cluster cluster;
+    private long id;
+    private TestClient guest;
+
+    @BeforeEach
+    void start(@TempDir Path dir) throws StartFailure {
+        cluster = new V3Cluster(TestCluster.startStable(dir, 1), AuthCalls.settings());
+        id = cluster.members().awaitLeader();
+        guest = cluster.client(id);
+        // Observe responds only once the election has a leader.
+        guest.put("x/1", "leader");
+    }
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    // etcd's CVE-2026-33413
+    @Test
+    void withV3AuthEachMethodChecksItsCaller() {
+        AuthCalls.addUser(guest, "eve");
+        AuthCalls.enable(guest);
+        assertEquals(Set.of(), allowed(guest, USER_EMPTY));
+        assertEquals(Set.of(), allowed(guest.withToken("wrong"), V3Error.INVALID_TOKEN));
+        assertEquals(ANY_USER, allowed(login(guest, "eve", "pw"), PERMISSION_DENIED));
+        assertAllAllowed(login(guest, "root", "pw"));
+    }
+
+    @Test
+    void withOnlyV2AuthEachMethodNeedsItsRoot() {
+        enableV2();
+        assertEquals(Set.of(), allowed(guest, USER_EMPTY));
+        assertEquals(Set.of(), allowed(guest.withCertificate("ann"), PERMISSION_DENIED));
+        assertEquals(PERMISSION_DENIED, guest.error(credentials("ann", "v2")));
+        assertEquals(V3Error.AUTH_FAILED, guest.error(credentials("root", "wrong")));
+        assertEquals(Optional.of("leader"), guest.withCertificate("root").get("x/1"));
+        TestClient root = login(guest, "root", "v2");
+        assertAllAllowed(root);
+
+        putV2User("root", "new");
+        assertEquals(V3Error.INVALID_TOKEN, root.error(AuthCalls.get("x")));
+    }
+
+    @Test
+    void v3UsersReplaceV2sRootOnlyWhileV3AuthIsEnabled() {
+        enableV2();
+        TestClient v2Root = login(guest, "root", "v2");
+        AuthCalls.enable(v2Root);
+        assertEquals(V3Error.INVALID_TOKEN, v2Root.error(AuthCalls.get("x")));
+        assertEquals(V3Error.AUTH_FAILED, guest.error(credentials("root", "v2")));
+
+        TestClient v3Root = login(guest, "root", "pw");
+        call(v3Root, AuthDisableRequest.class, "");
+        assertEquals(V3Error.INVALID_TOKEN, v3Root.error(AuthCalls.get("x")));
+        assertEquals(USER_EMPTY, guest.error(AuthCalls.get("x")));
+    }
+
+    @Test
+    void openStreamsEndWhenV2AuthIsEnabled() {
+        var renewal = request(LeaseKeepAliveRequest.class, "ID: " + guest.grant(600));
+        try (var watch = guest.open(WatchRequest.class, WatchResponse.class);
+                var keepAlive = guest.open(LeaseKeepAliveRequest.class, LeaseKeepAliveResponse.class)) {
+            watch.request(request(WatchRequest.class, "create_request { key: 'k' }"));
+            assertFalse(watch.next().getCanceled());
+            keepAlive.request(renewal);
+            assertEquals(600, keepAlive.next().getTTL());
+
+            enableV2();
+            login(guest, "root", "v2").put("k", "secret");
+            WatchResponse last = watch.next();
+            assertTrue(last.getCanceled() && last.getEventsCount() == 0, last::toString);
+            keepAlive.request(renewal);
+            assertEquals(Optional.of(USER_EMPTY), keepAlive.awaitEnd());
+        }
+    }
+
+    private void enableV2() {
+        putV2User("root", "v2");
+        putV2User("ann", "v2");
+        TestCluster.await(cluster.members().member(id).change(new AccessChange.Enable()));
+        assertTrue(cluster.members().member(id).access().enabled());
+    }
+
+    private void putV2User(String name, String password) {
+        String hash = BCrypt.withDefaults().hashToString(4, password.toCharArray());
+        TestCluster.await(cluster.members().member(id).change(new AccessChange.PutUser(name, hash, null)));
+    }
+
+    /// The methods, besides the public ones, that do not fail with this error.
+    private Set<String> allowed(TestClient client, V3Error denial) {
+        Set<String> names = methods()
+                .filter(method -> !outcome(client, method).endsWith(denial.text()))
+                .map(EveryMethodTest::name)
+                .collect(Collectors.toSet());
+        assertTrue(names.containsAll(PUBLIC), names::toString);
+        return names.stream().filter(name -> !PUBLIC.contains(name)).collect(Collectors.toSet());
+    }
+
+    private void assertAllAllowed(TestClient root) {
+        // AuthDisable comes last, so that auth is enabled for all others.
+        Stream.concat(
+                        methods().filter(method -> !name(method).equals("Auth/AuthDisable")),
+                        methods().filter(method -> name(method).equals("Auth/AuthDisable")))
+                .forEach(method -> assertFalse(
+                        Stream.of(USER_EMPTY, PERMISSION_DENIED, V3Error.INVALID_TOKEN)
+                                .map(V3Error::text)
+                                .toList()
+                                .contains(outcome(root, method)),
+                        method.name()));
+    }
+
+    private Stream<V3Method<?, ?>> methods() {
+        return cluster.dispatcher(id).methods().stream();
+    }
+
+    private static String name(V3Method<?, ?> method) {
+        return method.name().substring(method.name().lastIndexOf('.') + 1);
+    }
+
+    /// The error's text; empty after a success.
+    private String outcome(TestClient client, V3Method<?, ?> method) {
+        return switch (method) {
+            case V3Method.Unary<?, ?> _ ->
+                TestCluster.await(client.start(sample(method.request()), Message.class))
+                                instanceof Result.Failed<Message> failed
+                        ? failed.error().text()
+                        : "";
+            case V3Method.Streaming<?, ?> _ ->
+                firstOutcome(
+                        client, method.request().getClass(), method.response().getClass(), sample(method.request()));
+        };
+    }
+
+    private static <Q extends Message, A extends Message> String firstOutcome(
+            TestClient client, Class<Q> type, Class<A> response, Message request) {
+        try (TestStream<Q, A> stream = client.open(type, response)) {
+            stream.request(type.cast(request));
+            return switch (stream.nextOrError()) {
+                case Result.Ok<A> ok ->
+                    ok.value() instanceof WatchResponse watch
+                            ? watch.getCancelReason().replaceAll(".*desc = ", "")
+                            : "";
+                case Result.Failed<A> failed -> failed.error().text();
+            };
+        }
+    }
+
+    /// A request that is about the key, user or role `x`.
+    private static Message sample(Message empty) {
+        if (empty instanceof TxnRequest) {
+            return request(TxnRequest.class, "compare { key: 'x' }");
+        }
+        if (empty instanceof WatchRequest) {
+            return request(WatchRequest.class, "create_request { key: 'x' }");
+        }
+        Message.Builder sample = empty.toBuilder();
+        for (FieldDescriptor field : empty.getDescriptorForType().getFields()) {
+            if (field.getName().equals("leader")) {
+                sample.setField(field, sample(sample.newBuilderForField(field).build()));
+            } else if (Set.of("key", "name", "role", "user").contains(field.getName())) {
+                sample.setField(field, field.getType() == FieldDescriptor.Type.BYTES ? TestClient.bytes("x") : "x");
+            } else if (field.getName().equals("lease")) {
+                sample.setField(field, 1L);
+            }
+        }
+        return sample.build();
+    }
+}
