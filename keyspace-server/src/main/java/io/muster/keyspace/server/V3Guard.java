@@ -6,6 +6,7 @@ import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.call.V3Policy;
+import io.muster.keyspace.store.Survey;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -33,17 +34,18 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
 
     // Before v3, --enable-v2=false kept clients from the data and the membership of an unprotected cluster.
     private static Optional<String> closedPort(MemberView member) {
-        boolean wasClosed = !member.v3InUse().isDone()
-                && !member.access().enabled()
-                && member.survey()
-                        .find(Key.ROOT)
-                        .filter(root -> root.size() > 0)
-                        .isPresent();
+        boolean wasClosed = !member.v3InUse().isDone() && !member.access().enabled() && hasKeys(member.survey());
         return wasClosed
                 ? Optional.of(
                         "the v3 API is closed: this member has --enable-v2=false, and its cluster has only v2 data and no"
                                 + " authentication; set " + OPT_IN + " to open it")
                 : Optional.empty();
+    }
+
+    // Every cluster has /_etcd.
+    private static boolean hasKeys(Survey survey) {
+        return survey.find(Key.ROOT).orElseThrow().size()
+                > (survey.find(Key.of("/_etcd")).isPresent() ? 1 : 0);
     }
 
     /// @throws UnusableDataDir when the v2 API was not requested explicitly, but must be

@@ -56,7 +56,7 @@ class AccessAcrossApisTest {
         assertAdminRoutesDenied();
 
         assertEquals(200, send("GET", "/v2/snapshot", basic("root:v3"), "").statusCode());
-        assertTrue(send("GET", "/debug/vars", basic("root:v3"), "").body().contains("--enable-pprof"));
+        assertTrue(send("GET", "/debug/vars", basic("root:v3"), "").body().contains("cmdline"));
         assertEquals(
                 201,
                 send("PUT", "/v2/auth/users/root", basic("root:v3"), V2_ROOT).statusCode());
@@ -145,7 +145,7 @@ class AccessAcrossApisTest {
                 assertEquals(401, send(parts[0], parts[1], credentials, "").statusCode(), route);
             }
         }
-        assertFalse(send("GET", "/debug/vars", "", "").body().contains("--enable-pprof"));
+        assertFalse(send("GET", "/debug/vars", "", "").body().contains("cmdline"));
     }
 
     private KeyspaceServer start(String... flags) throws Exception {

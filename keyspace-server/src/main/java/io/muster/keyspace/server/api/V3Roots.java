@@ -28,17 +28,15 @@ public final class V3Roots implements Supplier<Access> {
     private record Cached(long revision, Access access) {}
 
     private final MemberView member;
-    private final CompletableFuture<Void> inUse;
     private volatile @Nullable Cached cached;
 
     public V3Roots(MemberView member) {
         this.member = member;
-        this.inUse = member.v3InUse();
     }
 
     @Override
     public Access get() {
-        return inUse.isDone() ? new Reader().access() : Access.NONE;
+        return member.v3InUse().isDone() ? new Reader().access() : Access.NONE;
     }
 
     /// Waits until v3 auth has been up to date since the member's start, if it matters. False without a quorum.
@@ -52,7 +50,7 @@ public final class V3Roots implements Supplier<Access> {
     }
 
     private boolean matters() {
-        return inUse.isDone() && !member.access().enabled();
+        return member.v3InUse().isDone() && !member.access().enabled();
     }
 
     /// The only part that refers to v3 classes.

@@ -80,7 +80,7 @@ final class V3Replica {
         return known == null ? newLog() : known;
     }
 
-    /// May be called from any thread.
+    /// May be called from any thread. Not a copy: each would stay in memory for as long as v3 is unused.
     CompletableFuture<Void> inUse() {
         return setup.inUse;
     }
@@ -94,6 +94,7 @@ final class V3Replica {
         // A store that got ahead of the log on disk would skip the entries that a forced start puts in their place.
         setup.engine.flushThrough(entry.index());
         applier().apply(entry, results, replaying);
+        // Before the entry is applied, because v2's admin routes must wait for it if it enables auth.
         setup.inUse.complete(null);
     }
 

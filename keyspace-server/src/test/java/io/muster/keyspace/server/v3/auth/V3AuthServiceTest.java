@@ -220,12 +220,12 @@ class V3AuthServiceTest {
     void guessesAreLimited() {
         addUser(root, "gus");
         int guesses = 0;
-        V3Error error;
-        while ((error = guest.error(credentials("gus", "guess " + guesses))).equals(AUTH_FAILED) && guesses < 1000) {
-            guesses++;
+        V3Error error = AUTH_FAILED;
+        for (; error.equals(AUTH_FAILED) && guesses < 1000; guesses++) {
+            error = guest.error(credentials("gus", "guess " + guesses));
         }
         assertEquals(V3Error.Code.RESOURCE_EXHAUSTED, error.code());
-        assertTrue(guesses >= 10);
+        assertTrue(guesses > 10);
     }
 
     @Test
