@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// [V3Services] on the threads of this process.
+/// [MemberServices] on the threads of this process.
 final class RunningServices {
     private static final Logger LOG = LoggerFactory.getLogger(RunningServices.class);
     private static final Duration TICK = Duration.ofMillis(100);
@@ -25,7 +25,7 @@ final class RunningServices {
 
     private final ThreadPoolExecutor readers;
     private final EventLoop ticks;
-    private final V3Services services;
+    private final MemberServices services;
 
     RunningServices(MemberView member, V3Settings settings, V3Policy policy, MeterRegistry meters) {
         // After the shutdown, a late read runs in its caller, so that its client gets a response.
@@ -38,8 +38,8 @@ final class RunningServices {
                 Thread.ofPlatform().name("v3 reader ", 1).daemon().factory(),
                 (task, _) -> task.run());
         readers.allowCoreThreadTimeOut(true);
-        services =
-                new V3Services(new V3Context(member, member.v3(), settings, Scheduler.SYSTEM, readers, meters), policy);
+        services = new MemberServices(
+                new V3Context(member, member.v3(), settings, Scheduler.SYSTEM, readers, meters), policy);
         ticks = Scheduler.SYSTEM.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);
         ticks.start();

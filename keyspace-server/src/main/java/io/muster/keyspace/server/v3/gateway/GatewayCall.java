@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import io.muster.admission.Allowance;
 import io.muster.admission.Reservation;
 import io.muster.keyspace.server.v3.call.V3Method;
+import io.muster.keyspace.server.v3.port.PortCalls;
 import io.muster.keyspace.server.v3.port.RemoteClient;
-import io.muster.keyspace.server.v3.port.V3Calls;
 import io.muster.keyspace.server.v3.port.V3Port;
 import io.muster.keyspace.server.web.ClientDisconnect;
 import io.muster.keyspace.server.web.Exchange;
@@ -95,7 +95,7 @@ final class GatewayCall {
     }
 
     private void serve(String name) throws IOException, InterruptedException {
-        V3Calls calls = port.calls();
+        PortCalls calls = port.calls();
         JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
         switch (calls.method(name)) {
             case null -> respond(new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
@@ -106,7 +106,7 @@ final class GatewayCall {
 
     // As in etcd, an empty body is an empty message, and whatever follows the message is ignored.
     private <Q extends Message, A extends Message> void call(
-            V3Calls calls, V3Method.Unary<Q, A> method, JsonRequests input) throws IOException {
+            PortCalls calls, V3Method.Unary<Q, A> method, JsonRequests input) throws IOException {
         Result<Q> parsed = input.next(method.request());
         CompletableFuture<Result<A>> result = (parsed == null ? Result.of(method.request()) : parsed)
                 .then(request -> calls.call(method, request, client));
@@ -121,9 +121,9 @@ final class GatewayCall {
     }
 
     private <Q extends Message, A extends Message> void stream(
-            V3Calls calls, V3Method.Streaming<Q, A> method, JsonRequests input)
+            PortCalls calls, V3Method.Streaming<Q, A> method, JsonRequests input)
             throws IOException, InterruptedException {
-        boolean bidirectional = V3Calls.isBidirectional(method);
+        boolean bidirectional = PortCalls.isBidirectional(method);
         Queue<Q> first = new ArrayDeque<>(1);
         switch (input.next(method.request())) {
             case null -> first.addAll(bidirectional ? List.of() : List.of(method.request()));

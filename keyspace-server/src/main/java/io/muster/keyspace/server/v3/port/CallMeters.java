@@ -80,7 +80,7 @@ final class CallMeters {
         OfMethod(V3Method<?, ?> method, boolean extensive) {
             String[] name = method.name().split("/", 2);
             this.unary = method instanceof V3Method.Unary;
-            String type = unary ? "unary" : V3Calls.isBidirectional(method) ? "bidi_stream" : "server_stream";
+            String type = unary ? "unary" : PortCalls.isBidirectional(method) ? "bidi_stream" : "server_stream";
             this.tags = Tags.of("grpc_service", name[0], "grpc_method", name[1], "grpc_type", type);
             this.started = counter("grpc_server_started", "Calls started.", tags);
             this.received = counter("grpc_server_msg_received", "Messages received.", tags);

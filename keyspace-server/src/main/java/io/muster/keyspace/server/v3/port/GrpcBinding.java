@@ -54,14 +54,14 @@ final class GrpcBinding {
                 .orElse(ADMITTED);
     }
 
-    private static Services services(V3Calls calls) {
+    private static Services services(PortCalls calls) {
         Services services = new Services("unknown method");
         calls.methods().forEach(method -> offer(method, calls, services));
         return services;
     }
 
     private static <Q extends Message, A extends Message> void offer(
-            V3Method<Q, A> offered, V3Calls calls, Services services) {
+            V3Method<Q, A> offered, PortCalls calls, Services services) {
         Method<Q, A> method = new Method<>(offered.name(), offered.request(), offered.response());
         switch (offered) {
             case V3Method.Unary<Q, A> unary ->

@@ -27,7 +27,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
     private final Source source;
     private final MeterRegistry meters;
     private final Object starting = new Object();
-    private volatile @Nullable V3Calls calls;
+    private volatile @Nullable PortCalls calls;
     private volatile boolean stopping;
     final PortUsage usage;
     final Limit callBytes;
@@ -73,15 +73,15 @@ public final class V3Port implements Http2Service, AutoCloseable {
     }
 
     /// The way into the API. The first call takes a moment, so it must not run on a selector's thread.
-    public V3Calls calls() {
-        V3Calls known = calls;
+    public PortCalls calls() {
+        PortCalls known = calls;
         if (known != null) {
             return known;
         }
         synchronized (starting) {
             known = calls;
             if (known == null) {
-                known = new V3Calls(source.dispatcher().get(), settings(), meters, () -> stopping);
+                known = new PortCalls(source.dispatcher().get(), settings(), meters, () -> stopping);
                 calls = known;
             }
             return known;
@@ -107,7 +107,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         if (server != null) {
             server.drain();
         }
-        V3Calls started = calls;
+        PortCalls started = calls;
         if (started != null) {
             started.stop();
         }

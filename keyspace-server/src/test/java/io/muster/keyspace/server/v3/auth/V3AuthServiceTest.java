@@ -46,9 +46,9 @@ import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.raft.TestCluster;
 import io.muster.keyspace.server.raft.V3Log;
+import io.muster.keyspace.server.v3.MemberServices;
 import io.muster.keyspace.server.v3.TestClient;
 import io.muster.keyspace.server.v3.V3Cluster;
-import io.muster.keyspace.server.v3.V3Services;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
@@ -84,7 +84,7 @@ class V3AuthServiceTest {
     private static TestClient guest;
     private static TestClient root;
 
-    private final List<V3Services> extra = new ArrayList<>();
+    private final List<MemberServices> extra = new ArrayList<>();
     private final List<V3Command> proposed = new CopyOnWriteArrayList<>();
     private volatile Duration ahead = Duration.ZERO;
     private volatile @Nullable MvccState staleAfterLinearize;
@@ -108,7 +108,7 @@ class V3AuthServiceTest {
 
     @AfterEach
     void closeExtraServices() {
-        extra.forEach(V3Services::close);
+        extra.forEach(MemberServices::close);
     }
 
     @Test
@@ -360,7 +360,7 @@ class V3AuthServiceTest {
                     }
                     return method.invoke(real, arguments);
                 });
-        extra.add(new V3Services(new V3Context(
+        extra.add(new MemberServices(new V3Context(
                 cluster.members().member(leader),
                 seen,
                 AuthCalls.settings(flags),

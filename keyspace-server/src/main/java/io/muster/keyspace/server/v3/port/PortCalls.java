@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The open calls of a client port, by gRPC or the gateway. It passes them to the dispatcher, counts them, and ends
 /// them when the port stops.
-public final class V3Calls {
+public final class PortCalls {
     // At a stop: the time for writes to commit, and then again for clients to take their last response.
     private static final Duration GRACE = Duration.ofSeconds(1);
 
@@ -33,7 +33,7 @@ public final class V3Calls {
     private final Map<String, V3Method<?, ?>> methods = new LinkedHashMap<>();
     private final Set<Open> open = ConcurrentHashMap.newKeySet();
 
-    V3Calls(V3Dispatcher dispatcher, V3Settings settings, MeterRegistry registry, BooleanSupplier stopping) {
+    PortCalls(V3Dispatcher dispatcher, V3Settings settings, MeterRegistry registry, BooleanSupplier stopping) {
         this.dispatcher = dispatcher;
         this.stopping = stopping;
         dispatcher.methods().forEach(method -> methods.put(method.name(), method));

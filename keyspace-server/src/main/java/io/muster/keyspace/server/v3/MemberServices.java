@@ -21,15 +21,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// All v3 services of one member.
-public final class V3Services {
+public final class MemberServices {
     private final List<V3Service> services;
     private final V3Dispatcher dispatcher;
 
-    public V3Services(V3Context context) {
+    public MemberServices(V3Context context) {
         this(context, V3Policy.DEFAULT);
     }
 
-    V3Services(V3Context context, V3Policy policy) {
+    MemberServices(V3Context context, V3Policy policy) {
         V3AuthService auth = new V3AuthService(context, policy);
         V3Gate gate = auth.gate();
         List<V3Service> all = new ArrayList<>(List.of(auth));
