@@ -21,6 +21,7 @@ public final class SimulatedProcess implements Scheduler {
     private @Nullable Loop current;
     private long pausedUntil;
     private boolean ended;
+    private int v3TaskNanosMax = TASK_NANOS_MAX;
 
     /// @param afterTask called when a task has ended, outside the frames of the program
     public SimulatedProcess(Timeline timeline, RandomGenerator random, Runnable afterTask) {
@@ -53,6 +54,11 @@ public final class SimulatedProcess implements Scheduler {
         pausedUntil = Math.max(pausedUntil, timeline.nanos() + nanos);
     }
 
+    /// Lets each task of the event loops for v3 take up to so long, so that they fall behind the others.
+    public void v3TasksTake(int nanos) {
+        v3TaskNanosMax = Math.max(nanos, TASK_NANOS_MAX);
+    }
+
     public boolean isPaused() {
         return pausedUntil > timeline.nanos();
     }
@@ -79,7 +85,7 @@ public final class SimulatedProcess implements Scheduler {
 
     @Override
     public EventLoop newLoop(String name, Consumer<Throwable> onFault) {
-        return new Loop(onFault);
+        return new Loop(name.startsWith("v3"), onFault);
     }
 
     @Override
@@ -109,13 +115,15 @@ public final class SimulatedProcess implements Scheduler {
     private final class Loop implements EventLoop {
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private final Consumer<Throwable> onFault;
+        private final boolean forV3;
         private long busyUntil;
         private boolean started;
         private boolean awake;
         private boolean busy;
         private boolean stopped;
 
-        Loop(Consumer<Throwable> onFault) {
+        Loop(boolean forV3, Consumer<Throwable> onFault) {
+            this.forV3 = forV3;
             this.onFault = onFault;
         }
 
@@ -188,7 +196,7 @@ public final class SimulatedProcess implements Scheduler {
                 current = before;
                 busy = false;
             }
-            busyUntil = timeline.nanos() + random.nextInt(TASK_NANOS_MAX);
+            busyUntil = timeline.nanos() + random.nextInt(forV3 ? v3TaskNanosMax : TASK_NANOS_MAX);
             wake();
             if (before == null) {
                 afterTask.run();

@@ -30,9 +30,12 @@ public final class MemberProbe {
 
     /// Reads the content of a snapshot.
     public static StoreImage decode(byte[] state) {
+        return load(state).image();
+    }
+
+    static StoreBytes.Loaded load(byte[] state) {
         try {
-            return StoreBytes.read(new ByteArrayInputStream(state), state.length)
-                    .image();
+            return StoreBytes.read(new ByteArrayInputStream(state), state.length);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

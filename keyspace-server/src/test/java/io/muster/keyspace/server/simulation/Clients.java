@@ -16,6 +16,7 @@ import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.raft.MemberProbe;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
+import io.muster.keyspace.wire.V3Header;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -116,15 +117,15 @@ final class Clients {
     /// Asks a member for its whole state, and compares it with that of the log.
     ///
     /// @param then gets the state
-    void backUp(SimulatedMember at, Consumer<StoreImage> then) {
+    void backUp(SimulatedMember at, Consumer<SavedState> then) {
+        long before = at.applied();
         var _ = at.member().state().thenAccept(state -> {
             long applied = at.applied();
             SimulatedHistory history = at.history();
+            byte[] bytes = bytesOf(state);
             later(() -> {
-                StoreImage image = history.log().imageAt(applied);
-                if (image != null) {
-                    mustBeEqual(at, state, image, applied);
-                    then.accept(image);
+                if (history.log().imageAt(applied) != null) {
+                    then.accept(SavedState.of(mustBeOneOf(history.log(), at, bytes, before, applied), bytes));
                 }
             });
         });
@@ -159,17 +160,33 @@ final class Clients {
         }
     }
 
-    private static void mustBeEqual(SimulatedMember member, SnapshotContent state, StoreImage image, long applied) {
+    private static byte[] bytesOf(SnapshotContent state) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             state.writeTo(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            state.release();
         }
-        if (!Arrays.equals(StoreImages.encode(image), bytes.toByteArray())) {
-            throw new Violation("the state of member " + member.id() + " after entry " + applied
-                    + " is not the one that follows from the log");
+        return bytes.toByteArray();
+    }
+
+    // A state with a v3 store waits for that store, while the member applies further entries.
+    private static StoreImage mustBeOneOf(
+            CommittedLog log, SimulatedMember member, byte[] state, long first, long last) {
+        V3Header header = V3Header.decode(state).orElse(null);
+        byte[] v2 = header == null
+                ? state
+                : Arrays.copyOfRange(state, V3Header.LENGTH, V3Header.LENGTH + (int) header.v2Bytes(state.length));
+        for (long index = last; index >= (header == null ? last : first); index--) {
+            StoreImage image = log.imageAt(index);
+            if (image != null && Arrays.equals(StoreImages.encode(image), v2)) {
+                return image;
+            }
         }
+        throw new Violation("the state of member " + member.id() + " after entry " + last
+                + " is not the one that follows from the log");
     }
 
     /// Whether a member's watch has told all events.

@@ -6,6 +6,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.server.log.LogRecord;
+import io.muster.keyspace.server.raft.EntryProbe;
 import io.muster.keyspace.server.raft.engine.Operation;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
@@ -32,6 +33,8 @@ final class CommittedLog {
     private final Consumer<String> found;
     private final Origin origin;
     private final Store store;
+    private final EntryProbe entries;
+    private @Nullable CommittedV3 v3;
     private final TreeMap<Long, StoreImage> images = new TreeMap<>();
     private final List<Event> events = new ArrayList<>();
     private final Map<Long, Event> eventsByIndex = new HashMap<>();
@@ -55,8 +58,9 @@ final class CommittedLog {
         this.origin = origin;
         this.found = found;
         store = new Store(SimulatedMember.WATCH_HISTORY);
+        entries = new EntryProbe(store);
         if (!origin.isEmpty()) {
-            store.restore(origin.image());
+            entries.restore(origin.bytes());
             keepImage();
         }
         firstStoreIndex = store.index();
@@ -187,7 +191,10 @@ final class CommittedLog {
         if (Operation.decode(entry.entry().payload()) instanceof Operation.Batch batch) {
             List<Command> commands = batch.takeCommands();
             commands.forEach(this::once);
-            store.apply(new Entry(batch.time(), commands));
+            EntryProbe.V3Part part = entries.apply(index, new Entry(batch.time(), commands));
+            if (part != null) {
+                v3().apply(part);
+            }
             firstBatch = Math.min(firstBatch, index);
         }
         keepImage();
@@ -242,6 +249,13 @@ final class CommittedLog {
                     : null;
         }
         return found;
+    }
+
+    CommittedV3 v3() {
+        if (v3 == null) {
+            v3 = new CommittedV3(origin);
+        }
+        return v3;
     }
 
     long storeIndex() {

@@ -12,7 +12,6 @@ import io.muster.keyspace.server.raft.MemoryV3Disk;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.store.RestoredIndex;
-import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -82,11 +81,11 @@ final class MemberData {
     }
 
     /// Does what `etcdctl snapshot restore` does to an empty data directory.
-    void restore(MemberIdentity identity, StoreImage file) {
+    void restore(MemberIdentity identity, SavedState file) {
         restoring = true;
-        MemberFiles opened = files.open(identity.raisedTo(file.cluster().version()));
+        MemberFiles opened = files.open(identity.raisedTo(file.image().cluster().version()));
         try (Storage storage = Storage.open(opened, disk, SEGMENTS, Retention.DEFAULT)) {
-            StoredState.found(storage, RestoredIndex.bump(file), null);
+            StoredState.found(storage, RestoredIndex.bump(file.image()), file.v3());
             record = new MemberRecord(
                     world, id, Origin.of(storage.snapshots().newest().orElseThrow()));
         } catch (IOException e) {

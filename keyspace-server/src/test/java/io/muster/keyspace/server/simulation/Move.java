@@ -18,6 +18,8 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         READ("member %d is asked for key %d"),
         USER("member %d is asked to add user %d"),
         BACKUP("member %d is asked for all it has"),
+        CALL("member %d gets v3 request %d"),
+        WATCH("member %d gets v3 watcher %d"),
         KILL("member %d is killed"),
         POWER("member %d loses its power"),
         BLACKOUT("all members lose their power"),
@@ -41,6 +43,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         HEAL("the network is whole"),
         ADD("member %d is asked to add another"),
         REMOVE("member %d is asked to remove member %d"),
+        LAG("each task for v3 takes up to %d ms"),
         LATENCY("each message takes up to %d ms"),
         FORCE("each force takes up to %d ms");
 

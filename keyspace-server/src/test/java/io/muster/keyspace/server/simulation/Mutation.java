@@ -11,12 +11,13 @@ import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDesc;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// A change of one compiled method, which takes a guard away.
 ///
-/// @param type the name of the class
+/// @param type the name of the class; the factories also take one below `io.muster.keyspace`
 record Mutation(String type, String method, MethodTransform change) {
     private static final String ROOT = "io.muster.keyspace.";
 
@@ -49,14 +50,19 @@ record Mutation(String type, String method, MethodTransform change) {
     ///
     /// @param slot the first of its two places among the local variables
     static Mutation parameterIsZero(String type, String method, int slot) {
+        return before(type, method, code -> code.lconst_0().lstore(slot));
+    }
+
+    /// The method begins with this code.
+    static Mutation before(String type, String method, Consumer<CodeBuilder> prologue) {
         return body(type, method, (code, body) -> {
-            body.lconst_0().lstore(slot);
+            prologue.accept(body);
             code.forEach(body);
         });
     }
 
     private static Mutation body(String type, String method, BiConsumer<CodeModel, CodeBuilder> change) {
-        return new Mutation(ROOT + type, method, (builder, element) -> {
+        return new Mutation(fullName(type), method, (builder, element) -> {
             if (element instanceof CodeModel code) {
                 builder.withCode(body -> change.accept(code, body));
             } else {
@@ -65,13 +71,13 @@ record Mutation(String type, String method, MethodTransform change) {
         });
     }
 
-    /// A boolean field seems to be false in that method.
-    static Mutation fieldIsFalse(String type, String method, String field) {
+    /// A boolean or long field seems to be false or zero in that method.
+    static Mutation fieldIsZero(String type, String method, String field) {
         return code(type, method, (builder, element) -> {
             if (element instanceof FieldInstruction read
                     && read.opcode() == Opcode.GETFIELD
                     && read.name().equalsString(field)) {
-                builder.pop().iconst_0();
+                builder.pop().loadConstant(read.type().equalsString("J") ? (ConstantDesc) 0L : (ConstantDesc) 0);
             } else {
                 builder.with(element);
             }
@@ -80,9 +86,14 @@ record Mutation(String type, String method, MethodTransform change) {
 
     /// A call of an interface that returns a long returns zero.
     static Mutation callIsZero(String type, String method, String called) {
+        return callBecomes(type, method, called, code -> code.pop().lconst_0());
+    }
+
+    /// Other code takes the operands of a call and leaves its result.
+    static Mutation callBecomes(String type, String method, String called, Consumer<CodeBuilder> other) {
         return code(type, method, (builder, element) -> {
             if (element instanceof InvokeInstruction call && call.name().equalsString(called)) {
-                builder.pop().lconst_0();
+                other.accept(builder);
             } else {
                 builder.with(element);
             }
@@ -102,7 +113,11 @@ record Mutation(String type, String method, MethodTransform change) {
         });
     }
 
+    private static String fullName(String type) {
+        return type.startsWith("io.") ? type : ROOT + type;
+    }
+
     private static Mutation code(String type, String method, CodeTransform change) {
-        return new Mutation(ROOT + type, method, MethodTransform.transformingCode(change));
+        return new Mutation(fullName(type), method, MethodTransform.transformingCode(change));
     }
 }

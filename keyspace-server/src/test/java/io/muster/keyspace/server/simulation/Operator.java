@@ -5,7 +5,6 @@ import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.raft.MemberProbe;
-import io.muster.keyspace.store.StoreImage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +17,7 @@ final class Operator {
     private static final int MEMBERS_MAX = 7;
 
     private final World world;
-    private final Map<Integer, StoreImage> files = new HashMap<>();
+    private final Map<Integer, SavedState> files = new HashMap<>();
 
     // Members that somebody wanted to remove. Whether they are, the keyspace says.
     private final Set<Long> unwanted = new HashSet<>();
@@ -54,7 +53,7 @@ final class Operator {
         switch (move.kind()) {
             case ADD -> add(member);
             case REMOVE -> remove(member, move.number(1));
-            case SAVE -> world.clients().backUp(member, image -> files.putIfAbsent(move.number(1), image));
+            case SAVE -> world.clients().backUp(member, file -> files.putIfAbsent(move.number(1), file));
             case EMPTY -> member.loseDisk();
             case ROT -> member.spoilDisk();
             case WIPE -> wipe(member);
@@ -68,7 +67,7 @@ final class Operator {
         member.loseDisk();
     }
 
-    void restore(SimulatedMember member, StoreImage file) {
+    void restore(SimulatedMember member, SavedState file) {
         take(member);
         member.restore(file);
     }

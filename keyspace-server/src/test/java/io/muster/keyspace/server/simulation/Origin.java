@@ -1,8 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.keyspace.server.log.Snapshot;
-import io.muster.keyspace.server.raft.MemberProbe;
-import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;
@@ -24,7 +22,7 @@ record Origin(long index, String state) {
         return index == 0;
     }
 
-    StoreImage image() {
-        return MemberProbe.decode(HexFormat.of().parseHex(state));
+    byte[] bytes() {
+        return HexFormat.of().parseHex(state);
     }
 }

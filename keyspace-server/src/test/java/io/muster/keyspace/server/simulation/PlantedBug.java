@@ -4,13 +4,14 @@ import java.lang.constant.ClassDesc;
 import java.lang.constant.MethodTypeDesc;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A bug that simulations must find: the program without one of its guards.
 ///
 /// @param text what is wrong, in words
 record PlantedBug(String name, String text, List<Mutation> mutations) {
-    static final List<PlantedBug> ALL = List.of(
+    private static final List<PlantedBug> CORE = List.of(
             bug(
                     "forgotten-vote",
                     "A member does not save its vote.",
@@ -71,7 +72,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "shared-round",
                     "Reads join a round whose heartbeats are answered already.",
-                    Mutation.fieldIsFalse("server.raft.engine.ReadIndexRounds", "startRound", "underWay")),
+                    Mutation.fieldIsZero("server.raft.engine.ReadIndexRounds", "startRound", "underWay")),
             bug(
                     "kept-promotion",
                     "A learner whose promotion was taken back wants to lead.",
@@ -157,7 +158,10 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     Mutation.returns("server.raft.engine.CommittedEntries", "compare", 0),
                     Mutation.returns("server.raft.engine.EngineStore", "persistAndFlushTerm", 0)));
 
-    private static PlantedBug bug(String name, String text, Mutation... mutations) {
+    static final List<PlantedBug> ALL =
+            Stream.concat(CORE.stream(), PlantedV3Bugs.all().stream()).toList();
+
+    static PlantedBug bug(String name, String text, Mutation... mutations) {
         return new PlantedBug(name, text, List.of(mutations));
     }
 

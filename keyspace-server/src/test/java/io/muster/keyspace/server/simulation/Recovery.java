@@ -1,8 +1,10 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
+import io.muster.mvcc.MvccView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -53,6 +55,37 @@ final class Recovery {
             goOn();
         }
         compareStates();
+        if (world.v3().isUsed()) {
+            try {
+                finishV3(kept);
+            } finally {
+                // A wrong response explains more than the lack of progress that follows from it.
+                world.v3().check();
+            }
+        }
+    }
+
+    private void finishV3(SimulatedHistory kept) {
+        if (kept.log().image().cluster().version() < V3Log.CLUSTER_VERSION) {
+            return;
+        }
+        CommittedV3 store = kept.log().v3();
+        List<SimulatedWatcher> watchers = world.v3().watchers();
+        watchers.forEach(watcher -> watcher.settleOn(members(kept)));
+        await("leases have not expired", () -> !store.events().hasLeasedKeys());
+        await("a v3 watch lags", () -> watchers.stream().allMatch(watcher -> watcher.hasSeenAll(kept)));
+        await("the v3 stores differ", () -> members(kept).stream().allMatch(member -> hasStore(member, store)));
+        members(kept).forEach(world.v3()::readAll);
+        goOn();
+    }
+
+    private static boolean hasStore(SimulatedMember member, CommittedV3 store) {
+        if (!member.isRunning()) {
+            return false;
+        }
+        try (MvccView view = member.member().v3().view()) {
+            return store.isEqualTo(view);
+        }
     }
 
     /// Lets all histories meet, and then keeps one of them.
@@ -104,7 +137,8 @@ final class Recovery {
 
     private SimulatedHistory restoreAll() {
         world.tell("all initial members are restored");
-        StoreImage file = world.histories().all().getFirst().log().image();
+        SavedState file =
+                new SavedState(world.histories().all().getFirst().log().image(), null);
         List<SimulatedMember> founders = world.members().stream()
                 .filter(member -> world.founders().contains(member.id()))
                 .toList();

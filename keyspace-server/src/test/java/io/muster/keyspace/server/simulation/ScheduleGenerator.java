@@ -80,6 +80,24 @@ final class ScheduleGenerator {
         if (random.nextInt(4) == 0) {
             mixVersions(millis);
         }
+        if (random.nextBoolean()) {
+            useV3(millis);
+        }
+    }
+
+    // Calls come in bursts, so that they overlap and closely follow each other's responses.
+    private void useV3(int millis) {
+        if (random.nextBoolean()) {
+            moves.add(Move.of(0, Kind.LAG, (int) logUniform(1, 40)));
+        }
+        long at = 0;
+        for (int i = 30 + random.nextInt(200); i > 0; i--) {
+            at = at == 0 || random.nextInt(4) == 0 ? moment(millis) : at + logUniform(1, 100) - 1;
+            moves.add(Move.of(at, Kind.CALL, member(), random.nextInt(1_000_000)));
+        }
+        for (int i = 2 + random.nextInt(5); i > 0; i--) {
+            moves.add(Move.of(2_000L + random.nextInt(millis / 2), Kind.WATCH, member(), random.nextInt(1_000_000)));
+        }
     }
 
     // One member, some or all. The others may be down meanwhile, and come back later.

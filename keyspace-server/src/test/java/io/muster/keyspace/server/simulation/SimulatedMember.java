@@ -19,10 +19,10 @@ import io.muster.keyspace.server.raft.RaftSettings;
 import io.muster.keyspace.server.raft.engine.EngineSizes;
 import io.muster.keyspace.server.raft.engine.LogProbe;
 import io.muster.keyspace.server.raft.engine.Promise;
-import io.muster.keyspace.store.StoreImage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +92,10 @@ final class SimulatedMember {
             throw new IllegalStateException("member " + id() + " does not run");
         }
         return running.member();
+    }
+
+    SimulatedProcess process() {
+        return Objects.requireNonNull(process);
     }
 
     MemberData data() {
@@ -201,7 +205,7 @@ final class SimulatedMember {
     }
 
     /// Replaces its data with that of a snapshot file.
-    void restore(StoreImage file) {
+    void restore(SavedState file) {
         loseDisk();
         data.restore(new MemberIdentity(CLUSTER, id(), met, world.founders()), file);
     }
@@ -382,6 +386,7 @@ final class SimulatedMember {
             data.record().compare(running.log());
             if (data.record().isBound()) {
                 world.clients().watch(this);
+                world.v3().compare(this);
             }
         }
         world.check();

@@ -49,7 +49,8 @@ final class Simulation {
         return new Result(
                 violation,
                 simulation.world.timeline().steps(),
-                simulation.world.clients().acknowledged(),
+                simulation.world.clients().acknowledged()
+                        + simulation.world.v3().acknowledged(),
                 simulation.story.lines());
     }
 
@@ -74,7 +75,7 @@ final class Simulation {
 
     private void perform(Move move) {
         switch (move.kind()) {
-            case WRITE, READ, USER, BACKUP, STOP, PAUSE -> {
+            case WRITE, READ, USER, BACKUP, CALL, WATCH, STOP, PAUSE -> {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null && member.isRunning()) {
                     ask(member, move);
@@ -117,6 +118,10 @@ final class Simulation {
                 int nanos = (int) TimeUnit.MILLISECONDS.toNanos(move.number(0));
                 world.members().forEach(member -> member.forceTakes(nanos));
             }
+            case LAG -> {
+                tell(move);
+                world.v3().tasksTake((int) TimeUnit.MILLISECONDS.toNanos(move.number(0)));
+            }
             case HEAL -> {
                 tell(move);
                 world.network().heal();
@@ -136,6 +141,8 @@ final class Simulation {
                                 member.member()
                                         .change(new AccessChange.PutUser("user" + move.number(1), "hash", null)));
             case BACKUP -> world.clients().backUp(member, _ -> {});
+            case CALL -> world.v3().call(member, move);
+            case WATCH -> world.v3().watch(member, move);
             case STOP -> {
                 tell(move);
                 member.stop();

@@ -25,6 +25,7 @@ final class World {
     private final Map<Long, SimulatedMember> members = new TreeMap<>();
     private final List<Long> founders = new ArrayList<>();
     private final Clients clients;
+    private final V3Clients v3 = new V3Clients(this);
     private @Nullable String found;
 
     World(long seed, int size, Story story) {
@@ -65,6 +66,10 @@ final class World {
 
     Clients clients() {
         return clients;
+    }
+
+    V3Clients v3() {
+        return v3;
     }
 
     Collection<SimulatedMember> members() {
@@ -133,5 +138,6 @@ final class World {
             throw new Violation(found);
         }
         clients.check();
+        var _ = v3.now();
     }
 }
