@@ -13,6 +13,11 @@
   <artifactId>mvcc</artifactId>
   <description>The v3 store: revisions, transactions, leases and users, on RocksDB.</description>
 
+  <properties>
+    <!-- the chaos harness uses the checkers -->
+    <skipTestCompile>false</skipTestCompile>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>

@@ -35,7 +35,8 @@ class ChaosIT {
                 "--seed=1",
                 "--minutes=0",
                 "--only=leader-alone,kill",
-                "--plant=stale-reads,halt,eternal-keys,snapshot-byte,silent-watch");
+                "--plant=stale-reads,halt,eternal-keys,snapshot-byte,silent-watch,"
+                        + "stale-ranges,skipped-events,early-progress");
 
         assertEquals(1, chaos.exitCode(), chaos.output() + chaos.errors());
         for (String found : List.of(
@@ -43,6 +44,9 @@ class ChaosIT {
                 "unordered words of ",
                 "keys outlive their time on ",
                 "two snapshots ",
+                "v3: a response is stale",
+                "v3: a watch skips events",
+                "v3: watch progress overtakes events",
                 "the group does not recover: waited 15 s in vain for the watch of member0")) {
             assertTrue(chaos.output().contains("VIOLATION: " + found), chaos.output());
         }

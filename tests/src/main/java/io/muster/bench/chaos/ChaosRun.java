@@ -46,9 +46,13 @@ final class ChaosRun implements HistoryListener {
                     "the first snapshots",
                     ChaosCluster.RECOVERY_LIMIT,
                     () -> epochs.getLast().comparedSnapshots() > 0);
+            if (cluster.members().stream().noneMatch(ChaosMember::hasVersionLimit)) {
+                epochs.getLast().v3().awaitRevisions(1);
+            }
             faults.bring(this::check);
             Epoch last = epochs.getLast();
             last.stopClients();
+            last.v3().finish();
             last.evidence().lifetimes().checkExpired(expiring(), ExpiringKeys.SHORT_MAX, EXPIRY_LIMIT);
             last.awaitWatches(FinalAgreement.reach(cluster, last.evidence().history()));
         } catch (IllegalStateException e) {
@@ -74,6 +78,9 @@ final class ChaosRun implements HistoryListener {
             Evidence previous = epochs.getLast().evidence();
             previous.lifetimes().checkExpired(expiring(), Duration.ZERO, EXPIRY_LIMIT);
             state.transfer(FinalAgreement.nodes(cluster), index, previous, next.history());
+            epochs.getLast()
+                    .v3()
+                    .checkSuccessor(cluster.running().getFirst().client().base(), state.from());
         });
         epochs.add(new Epoch(cluster, options, next, index));
     }
@@ -85,6 +92,7 @@ final class ChaosRun implements HistoryListener {
             EvidenceChecks checks = EvidenceChecks.of(evidence);
             out.println("history " + (evidence.number() + 1) + " of " + histories.size() + ":");
             checks.print(out);
+            epochs.get(evidence.number()).v3().check(out);
             unseen += checks.unseen();
         }
         long snapshots = epochs.stream().mapToLong(Epoch::comparedSnapshots).sum();

@@ -11,6 +11,7 @@ final class Epoch implements AutoCloseable {
     private final SnapshotWatch snapshotWatch;
     private final List<MemberWatch> watches = new ArrayList<>();
     private final Load load;
+    private final V3Load v3;
 
     /// Starts them.
     ///
@@ -24,6 +25,13 @@ final class Epoch implements AutoCloseable {
             watches.add(MemberWatch.start(member, silent ? "/elsewhere" : Load.FOLDER, index, evidence));
         }
         this.load = Load.start(cluster.members(), options, evidence);
+        List<String> urls =
+                cluster.members().stream().map(member -> member.client().base()).toList();
+        this.v3 = new V3Load(urls, options.seed(), options.plants(), evidence);
+    }
+
+    V3Load v3() {
+        return v3;
     }
 
     Evidence evidence() {
@@ -49,6 +57,7 @@ final class Epoch implements AutoCloseable {
     @Override
     public void close() {
         load.close();
+        v3.close();
         watches.forEach(MemberWatch::close);
         snapshotWatch.close();
     }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class OperationCounts {
     private final Map<String, Integer> struck = new TreeMap<>();
     private final ConcurrentMap<String, LongAdder> met = new ConcurrentHashMap<>();
+    private final Set<String> metByV3 = ConcurrentHashMap.newKeySet();
     private final LongAdder acknowledged = new LongAdder();
     private volatile @Nullable String active;
 
@@ -42,6 +43,17 @@ final class OperationCounts {
         if (fault != null) {
             met.computeIfAbsent(fault, _ -> new LongAdder()).increment();
         }
+    }
+
+    /// Notes an acknowledged v3 call, with the fault that was active at its request.
+    void acknowledgeV3(@Nullable String before) {
+        if (before != null) {
+            metByV3.add(before);
+        }
+    }
+
+    boolean wasMetByV3(String fault) {
+        return metByV3.contains(fault);
     }
 
     /// Prints a table of faults.

@@ -19,6 +19,12 @@ enum PlantedBug {
     SNAPSHOT_BYTE,
     /// The watch of one member gets no events.
     SILENT_WATCH,
+    /// v3 ranges that must be linearizable are serializable.
+    STALE_RANGES,
+    /// v3 watches miss some responses.
+    SKIPPED_EVENTS,
+    /// v3 watches get progress before the events that it covers.
+    EARLY_PROGRESS,
     /// Keys disappear before their time. For `--recipes`.
     LOST_KEYS;
 

@@ -63,6 +63,8 @@ record Report(Set<String> kinds, boolean lasting, int members, List<Evidence> hi
     int print(PrintStream out) {
         OperationCounts counts = histories.getFirst().counts();
         counts.print(out, kinds, "acknowledged operations");
+        out.println("faults without an acknowledged v3 call: "
+                + kinds.stream().filter(kind -> !counts.wasMetByV3(kind)).toList());
         out.printf(
                 "%d operations acknowledged, %d of them (%d %%) met a fault; %d without an answer%n",
                 counts.acknowledged(),
