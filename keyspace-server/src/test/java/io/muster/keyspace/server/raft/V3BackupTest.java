@@ -23,10 +23,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Backups, restores and forced starts of a member with v3 data on RocksDB.
+@Tag("integration")
 class V3BackupTest {
     @TempDir
     private Path root;

@@ -22,15 +22,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The v3 store on RocksDB, through restarts and snapshots.
+@Tag("integration")
 class V3CatchUpTest {
     private static final int SNAPSHOT_COUNT = 20;
 
     @TempDir
-    Path root;
+    private Path root;
 
     @Test
     void writesReachAllMembersAndSurviveARestartWithoutACopy() {

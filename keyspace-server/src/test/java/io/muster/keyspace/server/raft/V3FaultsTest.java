@@ -30,10 +30,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The v3 log under faults of disk, memory, network and clock. The stores are in memory.
+@Tag("integration")
 class V3FaultsTest {
     @TempDir
     private Path root;
