@@ -6,10 +6,10 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.keyspace.wire.V3Dump;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ final class DataDirCommands {
     ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump)
             throws CommandFailure {
         try {
-            begin(cluster, to, file.image(), file.v3().map(V3Dump::of).orElse(null), bump);
+            begin(cluster, to, file.image(), file.v3().orElse(null), bump);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);

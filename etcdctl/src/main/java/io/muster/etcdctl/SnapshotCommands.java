@@ -16,6 +16,7 @@ import io.muster.keyspace.wire.JsonWriter;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.MessageJson;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.keyspace.wire.V3Dump;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -101,10 +102,8 @@ final class SnapshotCommands {
                 read(name, terminal, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
         SnapshotFile.Content content = status.content();
         String hash = Integer.toHexString(content.hash());
-        long index = content.v3()
-                .map(v3 -> v3.copy().revision())
-                .orElse(content.image().index());
-        long keys = content.keys() + content.v3().map(v3 -> v3.copy().keys()).orElse(0L);
+        long index = content.v3().map(V3Dump::revision).orElse(content.image().index());
+        long keys = content.keys() + content.v3().map(V3Dump::keys).orElse(0L);
         String revision = Long.toUnsignedString(index);
         List<String> row = List.of(hash, revision, String.valueOf(keys), humanSize(status.size()));
         terminal.printLine(

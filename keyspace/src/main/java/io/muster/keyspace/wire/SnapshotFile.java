@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
@@ -27,12 +28,7 @@ public final class SnapshotFile {
     /// @param keys the number of keys, including directories and hidden ones
     /// @param origin describes the etcd that the data comes from; empty when the file names none
     /// @param v3 empty when the cluster did not use v3
-    public record Content(StoreImage image, int hash, long keys, String origin, Optional<V3Part> v3) {}
-
-    /// The v3 store in a file.
-    ///
-    /// @param dump copies its rows, as long as the file is open
-    public record V3Part(V3Mark mark, V3Header.Copy copy, State dump) {}
+    public record Content(StoreImage image, int hash, long keys, String origin, Optional<V3Dump> v3) {}
 
     /// Writes a file to `to`. The bytes of its store come from `state`.
     public static void write(State state, ByteSink to) {
@@ -112,17 +108,20 @@ public final class SnapshotFile {
         long end = file.length() - DIGEST;
         ByteReader in = new ByteReader("snapshot", part(file, BEGINNING.length, end), end - BEGINNING.length);
         String origin = hasAt(file, 0, BEGINNING) ? "" : in.string();
-        V3Part v3 = null;
+        V3Dump v3 = null;
         if (hasAt(file, 0, WITH_V3)) {
             long start = BEGINNING.length + in.position();
-            v3 = readV3(file, start, end);
-            in = new ByteReader("snapshot", part(file, start + V3Header.LENGTH, end), v3.copy.v2Bytes());
+            V3Header header = readV3(file, start, end);
+            V3Header.Copy copy = Objects.requireNonNull(header.copy());
+            State rows = to -> copy(part(file, start + copy.dumpOffset(), end), to);
+            v3 = new V3Dump(header.mark().clockMillis(), copy.revision(), copy.keys(), 0, rows);
+            in = new ByteReader("snapshot", part(file, start + V3Header.LENGTH, end), copy.v2Bytes());
         }
         StoreImage image = SnapshotCodec.read(withValues ? in : in.withoutValues());
         return new Content(image, hash, image.root().size(), origin, Optional.ofNullable(v3));
     }
 
-    private static V3Part readV3(Bytes file, long start, long end) {
+    private static V3Header readV3(Bytes file, long start, long end) {
         ByteBuffer bytes = ByteBuffer.allocate(V3Header.LENGTH);
         copy(part(file, start, Math.min(end, start + V3Header.LENGTH)), bytes::put);
         V3Header header = V3Header.decode(bytes.array()).orElse(null);
@@ -130,7 +129,7 @@ public final class SnapshotFile {
         if (header == null || copy == null || copy.v2Bytes() < 0 || copy.v2Bytes() > end - start - V3Header.LENGTH) {
             throw new MalformedBytesException("has an invalid description of its v3 store");
         }
-        return new V3Part(header.mark(), copy, to -> copy(part(file, start + copy.dumpOffset(), end), to));
+        return header;
     }
 
     /// Verifies the checksum of a file.

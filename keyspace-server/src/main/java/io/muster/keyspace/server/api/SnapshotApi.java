@@ -14,9 +14,6 @@ import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
-import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
@@ -79,27 +76,9 @@ final class SnapshotApi {
         boolean raised = member.cluster().version() > ClusterRecord.FIRST_VERSION;
         ByteSink client = LargeResponse.sink(context.outputStream());
         if (state.v3Bytes() > 0) {
-            SnapshotFile.writeWithV3(origin, to -> write(state, to), client);
+            SnapshotFile.writeWithV3(origin, state::copyTo, client);
         } else {
-            SnapshotFile.write(raised ? origin : "", to -> write(state, to), client);
-        }
-    }
-
-    private static void write(SnapshotContent state, ByteSink to) {
-        try {
-            state.writeTo(new OutputStream() {
-                @Override
-                public void write(int octet) {
-                    write(new byte[] {(byte) octet}, 0, 1);
-                }
-
-                @Override
-                public void write(byte[] bytes, int offset, int count) {
-                    to.take(bytes, offset, count);
-                }
-            });
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            SnapshotFile.write(raised ? origin : "", state::copyTo, client);
         }
     }
 

@@ -1,13 +1,34 @@
 package io.muster.keyspace.server.log;
 
+import io.muster.keyspace.wire.ByteSink;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 
 /// A state that can write its bytes.
 @FunctionalInterface
 public interface SnapshotContent {
     /// Writes all bytes and leaves the stream open.
     void writeTo(OutputStream out) throws IOException;
+
+    /// Like [#writeTo], with unchecked faults.
+    default void copyTo(ByteSink to) {
+        try {
+            writeTo(new OutputStream() {
+                @Override
+                public void write(int octet) {
+                    write(new byte[] {(byte) octet}, 0, 1);
+                }
+
+                @Override
+                public void write(byte[] bytes, int offset, int count) {
+                    to.take(bytes, offset, count);
+                }
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /// Runs a task, on any thread, once the state can be written.
     default void whenReady(Runnable task) {

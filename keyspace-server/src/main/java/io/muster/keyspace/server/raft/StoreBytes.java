@@ -37,13 +37,6 @@ final class StoreBytes {
         }
     }
 
-    /// The number of bytes that [#write] writes.
-    static long length(StoreImage image) {
-        long[] length = new long[1];
-        SnapshotCodec.encode(image, (_, _, count) -> length[0] += count);
-        return length[0];
-    }
-
     /// Reads a state, with or without a [V3Header].
     ///
     /// @param length the length of the stream in bytes

@@ -15,6 +15,7 @@ import io.muster.keyspace.server.raft.engine.Operation;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.V3Dump;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -112,8 +113,9 @@ public final class StoredState {
                 storage.identity().members().stream().map(member -> member.id()).toList();
         SnapshotMeta meta =
                 new SnapshotMeta(SnapshotMeta.RESTORED_INDEX, FIRST_TERM, new SnapshotMeta.Group(0, ids, ids));
-        SnapshotContent state =
-                v3 == null ? out -> StoreBytes.write(begin, out) : out -> v3.write(begin, meta.index(), out);
+        SnapshotContent state = v3 == null
+                ? out -> StoreBytes.write(begin, out)
+                : out -> StoreBytes.copy(to -> v3.write(begin, meta.index(), to), out);
         write(storage, meta, state, new LogRecord.Vote(FIRST_TERM, 0), List.of());
     }
 

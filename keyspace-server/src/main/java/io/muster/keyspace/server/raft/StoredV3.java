@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.raft;
 
 import io.muster.keyspace.server.log.Storage;
+import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Mark;
 import java.io.IOException;
 import java.io.UncheckedIOException;

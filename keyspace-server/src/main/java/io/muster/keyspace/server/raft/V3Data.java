@@ -4,7 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.muster.grpc.log.V3Command;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.server.log.Snapshot;
+import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Header;
 import io.muster.keyspace.wire.V3Mark;
 import io.muster.mvcc.Applied;
@@ -161,8 +163,8 @@ final class V3Data implements AutoCloseable {
     /// The rows of a view, as long as it is open.
     static V3Dump dump(MvccView view, V3Mark mark) {
         MvccState state = view.state();
-        return new V3Dump(
-                mark.clockMillis(), state.revision(), state.keys(), 0, out -> BackendDump.write(view.tables(), out));
+        SnapshotContent rows = out -> BackendDump.write(view.tables(), out);
+        return new V3Dump(mark.clockMillis(), state.revision(), state.keys(), 0, rows::copyTo);
     }
 
     Backend backend() {

@@ -54,7 +54,7 @@ final class V3Snapshot implements SnapshotContent {
                 out.write(new V3Header(mark, null).encode());
                 StoreBytes.write(image, out);
             } else {
-                V3Data.dump(copied, mark).write(image, mark.index(), out);
+                StoreBytes.copy(to -> V3Data.dump(copied, mark).write(image, mark.index(), to), out);
             }
         } catch (DiskFullException e) {
             throw new OutOfSpace(e);

@@ -16,6 +16,7 @@ import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.keyspace.wire.V3Dump;
 import io.muster.mvcc.MvccState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -57,7 +58,7 @@ class V3BackupTest {
             fill(cluster.member(1), "k", 3);
             cluster.set(1, "/v2", "too");
             SnapshotFile.Content file = SnapshotFile.read(save(cluster.member(1)));
-            V3Dump v3 = V3Dump.of(file.v3().orElseThrow());
+            V3Dump v3 = file.v3().orElseThrow();
             for (long bump : List.of(0L, 1000L)) {
                 Path restored = root.resolve("restored");
                 StoredState.found(
@@ -95,13 +96,11 @@ class V3BackupTest {
         assertEquals(before, fingerprint(cluster.member(1)));
     }
 
-    private static byte[] save(Member member) throws IOException {
+    private static byte[] save(Member member) {
         SnapshotContent content = await(member.state());
-        ByteArrayOutputStream state = new ByteArrayOutputStream();
-        content.writeTo(state);
-        content.release();
         ByteArrayOutputStream file = new ByteArrayOutputStream();
-        SnapshotFile.writeWithV3("", to -> to.take(state.toByteArray(), 0, state.size()), file::write);
+        SnapshotFile.writeWithV3("", content::copyTo, file::write);
+        content.release();
         return file.toByteArray();
     }
 
