@@ -148,6 +148,9 @@ public final class AuthState {
 
     @Override
     public boolean equals(@Nullable Object other) {
+        if (this == other) {
+            return true;
+        }
         return other instanceof AuthState that
                 && enabled == that.enabled
                 && revision == that.revision

@@ -25,7 +25,7 @@ public final class V3Roots implements Supplier<Access> {
     static final Failure NO_QUORUM =
             new Failure(ErrorCode.RAFT_INTERNAL, "cannot check v3 authentication without a quorum; try again", 0);
 
-    private record Cached(long revision, Access access) {}
+    private record Cached(AuthState auth, Access access) {}
 
     private final MemberView member;
     private volatile @Nullable Cached cached;
@@ -73,8 +73,8 @@ public final class V3Roots implements Supplier<Access> {
                 return caughtUp ? Access.NONE : UNKNOWN;
             }
             Cached known = cached;
-            if (known == null || known.revision() != auth.revision()) {
-                known = new Cached(auth.revision(), Access.of(true, roots(auth), List.of()));
+            if (known == null || !auth.equals(known.auth())) {
+                known = new Cached(auth, Access.of(true, roots(auth), List.of()));
                 cached = known;
             }
             return known.access();
