@@ -11,14 +11,14 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.lease.Leases;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 
 /// Whether a user without the root role may run one command. What is not listed here needs that role.
 final class CommandRights {
     private final KeyRights keys;
     private final TableReader tables;
-    private final Set<Long> checkedLeases = new HashSet<>();
+    private final Set<Long> checkedLeases = new TreeSet<>();
 
     CommandRights(KeyRights keys, TableReader tables) {
         this.keys = keys;

@@ -41,7 +41,7 @@ final class EventWaits {
     /// Passes events to `isLast` until it accepts one.
     ///
     /// @return false if a compaction or a change of permissions came first; the caller has to read again in any
-    // case
+    /// case
     CompletableFuture<Result<Boolean>> await(List<WatchCreateRequest> requests, Predicate<Event> isLast) {
         CompletableFuture<Result<Boolean>> done = new CompletableFuture<>();
         current = done;
