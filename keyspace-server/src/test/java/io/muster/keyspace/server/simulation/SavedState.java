@@ -1,7 +1,7 @@
 package io.muster.keyspace.server.simulation;
 
-import io.muster.keyspace.server.raft.V3Dump;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.keyspace.wire.V3Dump;
 import io.muster.keyspace.wire.V3Header;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +25,6 @@ record SavedState(StoreImage image, @Nullable V3Dump v3) {
                         copy.revision(),
                         copy.keys(),
                         0,
-                        out -> out.write(state, offset, state.length - offset)));
+                        to -> to.take(state, offset, state.length - offset)));
     }
 }

@@ -5,7 +5,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.raft.Member;
-import io.muster.keyspace.server.v3.V3Services;
+import io.muster.keyspace.server.v3.MemberServices;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Settings;
@@ -20,12 +20,12 @@ final class SimulatedServices {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
 
-    private final V3Services services;
+    private final MemberServices services;
 
     SimulatedServices(Member member, Scheduler process, Consumer<Throwable> onFault) {
         List<EventLoop> readers = List.of(process.newLoop("v3 reader", onFault), process.newLoop("v3 reader", onFault));
         readers.forEach(EventLoop::start);
-        services = new V3Services(new V3Context(
+        services = new MemberServices(new V3Context(
                 member,
                 member.v3(),
                 settings(),
