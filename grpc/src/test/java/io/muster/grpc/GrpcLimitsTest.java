@@ -16,6 +16,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -262,7 +263,9 @@ class GrpcLimitsTest {
         });
     }
 
+    // grpc-java pings after 10 seconds at the earliest.
     @Test
+    @Tag("integration")
     void clientThatIgnoresPingsIsDisconnected() throws Exception {
         run(LONG, new ClientPolicy(Duration.ZERO, SHORT, SHORT, false), (_, client) -> {
             int stream = client.open(STREAM);

@@ -37,7 +37,7 @@ class V3ListenersTest {
     void proxyForwardsTheGatewayAndExplainsGrpc() throws Exception {
         try (Servers servers = new Servers(root)) {
             Place member = servers.place("m");
-            servers.start(member, "--compat=3.5", "--enable-v2=false");
+            servers.start(member, "--compat=3.5", "--enable-v2=false", "--enable-v3=true");
             Place proxy = servers.place("proxy");
             servers.startProxy(proxy, "--proxy=readonly", "--initial-cluster=" + member.listed());
             Eventually.await(

@@ -37,7 +37,6 @@ final class GatewayCall {
     private final Exchange exchange;
     private final EndPoint endPoint;
     private final Allowance memory;
-    private final JsonResponses output;
     private final RemoteClient client;
     private final ClientDisconnect departure;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -48,7 +47,6 @@ final class GatewayCall {
         this.endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
         this.memory = port.responseMemory();
-        this.output = new JsonResponses(exchange.response());
         HttpFields headers = exchange.request().getHeaders();
         this.client = new RemoteClient(endPoint, true, name -> metadata(headers, name), memory, ended);
         // Watches and locks wait for any time. SlowClientCheck disconnects clients that do not read.
@@ -74,10 +72,14 @@ final class GatewayCall {
         Throwable failure = null;
         try (memory;
                 Reservation place = port.callBytes().reserve()) {
+            // Not in the constructor: the first one loads protobuf, which would stall the selector.
+            JsonResponses output = new JsonResponses(exchange.response());
             if (place.grow(CALL_BYTES)) {
-                serve(method);
+                serve(method, output);
             } else {
-                respond(new V3Error(V3Error.Code.UNAVAILABLE, port.callBytes().refusal()));
+                respond(
+                        output,
+                        new V3Error(V3Error.Code.UNAVAILABLE, port.callBytes().refusal()));
             }
         } catch (IOException | InterruptedException e) {
             failure = new EofException(e);
@@ -94,19 +96,19 @@ final class GatewayCall {
         }
     }
 
-    private void serve(String name) throws IOException, InterruptedException {
+    private void serve(String name, JsonResponses output) throws IOException, InterruptedException {
         PortCalls calls = port.calls();
         JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
         switch (calls.method(name)) {
-            case null -> respond(new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
-            case V3Method.Unary<?, ?> unary -> call(calls, unary, input);
-            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, input);
+            case null -> respond(output, new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
+            case V3Method.Unary<?, ?> unary -> call(calls, unary, input, output);
+            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, input, output);
         }
     }
 
     // As in etcd, an empty body is an empty message, and whatever follows the message is ignored.
     private <Q extends Message, A extends Message> void call(
-            PortCalls calls, V3Method.Unary<Q, A> method, JsonRequests input) throws IOException {
+            PortCalls calls, V3Method.Unary<Q, A> method, JsonRequests input, JsonResponses output) throws IOException {
         Result<Q> parsed = input.next(method.request());
         CompletableFuture<Result<A>> result = (parsed == null ? Result.of(method.request()) : parsed)
                 .then(request -> calls.call(method, request, client));
@@ -116,12 +118,12 @@ final class GatewayCall {
                 departure.cancel();
                 output.respond(ok.value());
             }
-            case Result.Failed<A> failed -> respond(failed.error());
+            case Result.Failed<A> failed -> respond(output, failed.error());
         }
     }
 
     private <Q extends Message, A extends Message> void stream(
-            PortCalls calls, V3Method.Streaming<Q, A> method, JsonRequests input)
+            PortCalls calls, V3Method.Streaming<Q, A> method, JsonRequests input, JsonResponses output)
             throws IOException, InterruptedException {
         boolean bidirectional = PortCalls.isBidirectional(method);
         Queue<Q> first = new ArrayDeque<>(1);
@@ -129,7 +131,7 @@ final class GatewayCall {
             case null -> first.addAll(bidirectional ? List.of() : List.of(method.request()));
             case Result.Ok<Q> ok -> first.add(ok.value());
             case Result.Failed<Q> failed -> {
-                respond(failed.error());
+                respond(output, failed.error());
                 return;
             }
         }
@@ -151,7 +153,7 @@ final class GatewayCall {
         output.endStream(error);
     }
 
-    private void respond(V3Error error) throws IOException {
+    private void respond(JsonResponses output, V3Error error) throws IOException {
         departure.cancel();
         output.respond(error);
     }
