@@ -21,7 +21,7 @@ enum PlantedBug {
     SILENT_WATCH,
     /// v3 ranges that must be linearizable are serializable.
     STALE_RANGES,
-    /// v3 watches miss some responses.
+    /// v3 watches miss the first event of some responses.
     SKIPPED_EVENTS,
     /// v3 watches get progress before the events that it covers.
     EARLY_PROGRESS,

@@ -70,9 +70,12 @@ record V3Watch(
         if (records) {
             evidence.events().add(response.getEventsList());
         }
-        if (response.getEventsCount() > 0 && random.nextInt(10) == 0) {
+        if (response.getEventsCount() > 1) {
             if (records && plants.contains(PlantedBug.SKIPPED_EVENTS)) {
-                return true;
+                return watcher.received(
+                        stream,
+                        System.nanoTime(),
+                        response.toBuilder().removeEvents(0).build());
             }
             if (!records && plants.contains(PlantedBug.EARLY_PROGRESS)) {
                 var _ = watcher.received(
