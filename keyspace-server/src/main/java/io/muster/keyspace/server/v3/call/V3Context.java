@@ -78,6 +78,15 @@ public record V3Context(
     /// Proposes a command. The response's header has only the revision.
     public <A extends Message> CompletableFuture<Result<A>> propose(
             V3Command.Builder command, Identity identity, Class<A> response) {
+        // A member that was cut off may not know yet that v2 auth is enabled.
+        boolean administers = command.hasAuth() || command.hasCompact() || command.hasAlarm();
+        return administers && identity.getUser().isEmpty() && !identity.getRoot()
+                ? log.linearize().thenCompose(ready -> ready.then(_ -> submit(command, identity, response)))
+                : submit(command, identity, response);
+    }
+
+    private <A extends Message> CompletableFuture<Result<A>> submit(
+            V3Command.Builder command, Identity identity, Class<A> response) {
         // The store does not know v2 auth, and a stream or a lock may have been admitted long ago.
         V3Error denied = checkV2(identity, log.state().auth());
         if (denied != null) {
@@ -97,12 +106,16 @@ public record V3Context(
     }
 
     /// Reads the store on a thread that may wait for the disk.
-    public <A> CompletableFuture<Result<A>> read(boolean linearizable, Function<MvccView, Result<A>> query) {
+    ///
+    /// @param identity is checked again, because the member may have learned of a change while the read waited
+    public <A> CompletableFuture<Result<A>> read(
+            Identity identity, boolean linearizable, Function<MvccView, Result<A>> query) {
         return (linearizable ? log.linearize() : log.caughtUp())
                 .thenApplyAsync(
                         ready -> ready.flatMap(_ -> {
                             try (MvccView view = log.view()) {
-                                return query.apply(view);
+                                V3Error denied = check(identity, Requires.USER);
+                                return denied == null ? query.apply(view) : denied.<A>result();
                             } catch (BackendClosedException e) {
                                 return STORE_CLOSED.result();
                             }

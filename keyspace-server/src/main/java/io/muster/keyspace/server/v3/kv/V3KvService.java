@@ -77,7 +77,7 @@ public final class V3KvService implements V3Service {
     public CompletableFuture<Result<RangeResponse>> range(RangeRequest request, V3Call call) {
         return unless(
                 RequestCheck.check(request),
-                () -> context.read(!request.getSerializable(), view -> view.range(
+                () -> context.read(call.identity(), !request.getSerializable(), view -> view.range(
                                 request, call.identity(), call.client().memory())
                         .map(response -> {
                             meters.ranges.increment();
@@ -122,6 +122,7 @@ public final class V3KvService implements V3Service {
     private CompletableFuture<Result<TxnResponse>> run(TxnRequest request, V3Call call) {
         return RequestCheck.isReadOnly(request)
                 ? context.read(
+                        call.identity(),
                         !isSerializable(request),
                         view -> view.read(
                                 request, call.identity(), call.client().memory()))

@@ -93,7 +93,7 @@ public final class V3LeaseService implements V3Service {
                         LeaseLeasesRequest.getDefaultInstance(),
                         LeaseLeasesResponse.getDefaultInstance(),
                         Requires.USER,
-                        (_, call) -> context.read(true, view -> list(view, call))));
+                        (_, call) -> context.read(call.identity(), true, view -> list(view, call))));
     }
 
     @Override
@@ -149,7 +149,7 @@ public final class V3LeaseService implements V3Service {
     }
 
     private CompletableFuture<Result<LeaseTimeToLiveResponse>> timeToLive(LeaseTimeToLiveRequest request, V3Call call) {
-        return context.read(true, view -> {
+        return context.read(call.identity(), true, view -> {
             var response = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(context.header(view.state().revision()))
                     .setID(request.getID());

@@ -99,13 +99,13 @@ public final class V3MaintenanceService implements V3Service {
                         HashRequest.getDefaultInstance(),
                         HashResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (_, _) -> hash()),
+                        (_, call) -> hash(call)),
                 new V3Method.Unary<>(
                         SERVICE + "HashKV",
                         HashKVRequest.getDefaultInstance(),
                         HashKVResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (request, _) -> hashKv(request.getRevision())),
+                        (request, call) -> hashKv(request.getRevision(), call)),
                 new V3Method.Unary<>(
                         SERVICE + "MoveLeader",
                         MoveLeaderRequest.getDefaultInstance(),
@@ -171,7 +171,7 @@ public final class V3MaintenanceService implements V3Service {
     private CompletableFuture<Result<AlarmResponse>> alarm(AlarmRequest request, V3Call call) {
         // Listing writes nothing, so it works while the disk is full.
         CompletableFuture<Result<AlarmResponse>> response = request.getAction() == AlarmRequest.AlarmAction.GET
-                ? context.log().linearize().thenApply(read -> read.map(state -> alarms(state, request.getAlarm())))
+                ? context.read(call.identity(), true, view -> Result.of(alarms(view.state(), request.getAlarm())))
                 : context.propose(V3Command.newBuilder().setAlarm(request), call.identity(), AlarmResponse.class);
         return response.thenApply(result -> result.map(alarms -> isEtcd34()
                 ? alarms.toBuilder().clearHeader().build()
@@ -194,8 +194,9 @@ public final class V3MaintenanceService implements V3Service {
         });
     }
 
-    private CompletableFuture<Result<HashResponse>> hash() {
+    private CompletableFuture<Result<HashResponse>> hash(V3Call call) {
         return context.read(
+                call.identity(),
                 false,
                 view -> Result.of(HashResponse.newBuilder()
                         .setHeader(context.header(view.state().revision()))
@@ -203,11 +204,12 @@ public final class V3MaintenanceService implements V3Service {
                         .build()));
     }
 
-    private CompletableFuture<Result<HashKVResponse>> hashKv(long revision) {
-        return context.read(false, view -> view.hashKv(revision).map(hash -> hash.toBuilder()
-                .setHeader(context.header(view.state().revision()))
-                .setHashRevision(isEtcd34() ? 0 : hash.getHashRevision())
-                .build()));
+    private CompletableFuture<Result<HashKVResponse>> hashKv(long revision, V3Call call) {
+        return context.read(
+                call.identity(), false, view -> view.hashKv(revision).map(hash -> hash.toBuilder()
+                        .setHeader(context.header(view.state().revision()))
+                        .setHashRevision(isEtcd34() ? 0 : hash.getHashRevision())
+                        .build()));
     }
 
     private static V3Requests<SnapshotRequest> refuseSnapshot(V3Responses<SnapshotResponse> responses) {

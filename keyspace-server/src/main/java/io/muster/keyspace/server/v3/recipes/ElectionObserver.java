@@ -62,7 +62,8 @@ final class ElectionObserver implements V3Requests<LeaderRequest> {
     }
 
     private void observe(RangeRequest first) {
-        var _ = context.read(true, view -> view.range(first, call.identity(), ResponseMemory.UNLIMITED))
+        var _ = context.read(
+                        call.identity(), true, view -> view.range(first, call.identity(), ResponseMemory.UNLIMITED))
                 .thenCompose(read -> read.then(range -> follow(first, range)))
                 .whenComplete((result, fault) -> {
                     if (fault != null) {

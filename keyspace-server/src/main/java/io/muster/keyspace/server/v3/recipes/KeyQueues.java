@@ -107,7 +107,10 @@ public final class KeyQueues {
         /// One linearizable read tells both that no key is ahead and that the own one still exists.
         private void look() {
             TxnRequest request = QueueKeys.predecessor(name, own.getKey(), own.getCreateRevision());
-            var _ = context.read(true, view -> view.read(request, call.identity(), ResponseMemory.UNLIMITED))
+            var _ = context.read(
+                            call.identity(),
+                            true,
+                            view -> view.read(request, call.identity(), ResponseMemory.UNLIMITED))
                     .thenAccept(result -> {
                         switch (waits.hasEnded() ? EventWaits.CANCELLED.<TxnResponse>result() : result) {
                             case Result.Ok<TxnResponse> ok -> saw(ok.value());
