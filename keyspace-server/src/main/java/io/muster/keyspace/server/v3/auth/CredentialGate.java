@@ -53,7 +53,24 @@ final class CredentialGate implements V3Gate {
                 && context.member().status().leaderId() != 0) {
             return context.log().linearize().thenCompose(ready -> ready.then(_ -> decide(client, requires)));
         }
-        return decide(client, requires);
+        return decide(client, requires).thenCompose(result -> confirm(result, client, requires));
+    }
+
+    // Another member may just have added the user or a role, or disabled auth.
+    private CompletableFuture<Result<Identity>> confirm(Result<Identity> result, V3Client client, Requires requires) {
+        if (result instanceof Result.Failed<Identity> failed
+                && (failed.error().equals(V3Error.USER_EMPTY) || failed.error().equals(V3Error.PERMISSION_DENIED))
+                && context.member().status().leaderId() != 0) {
+            return context.log()
+                    .linearize()
+                    .thenCompose(
+                            ready -> ready instanceof Result.Ok ? decide(client, requires) : completedFuture(result));
+        }
+        return completedFuture(
+                result.equals(V3Error.AUTH_OLD_REVISION.<Identity>result()) && client.viaGateway()
+                        // Patroni 3.0 logs in again only after this error.
+                        ? V3Error.INVALID_TOKEN.result()
+                        : result);
     }
 
     /// Null while auth is disabled in both APIs.

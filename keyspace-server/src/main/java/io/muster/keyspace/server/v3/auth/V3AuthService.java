@@ -47,6 +47,7 @@ import io.muster.keyspace.server.v3.call.V3Gate;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.server.v3.call.V3Service;
+import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
@@ -114,10 +115,11 @@ public final class V3AuthService implements V3Service {
                         AuthRoleDeleteRequest.getDefaultInstance(),
                         AuthRoleDeleteResponse.getDefaultInstance(),
                         AuthCommand.Builder::setRoleDelete),
-                change(
+                method(
                         AuthRoleGrantPermissionRequest.getDefaultInstance(),
                         AuthRoleGrantPermissionResponse.getDefaultInstance(),
-                        AuthCommand.Builder::setRoleGrantPermission),
+                        Requires.ROOT,
+                        this::grantPermission),
                 change(
                         AuthRoleRevokePermissionRequest.getDefaultInstance(),
                         AuthRoleRevokePermissionResponse.getDefaultInstance(),
@@ -208,6 +210,16 @@ public final class V3AuthService implements V3Service {
                 .hash(request.getPassword(), request.getHashedPassword())
                 .thenCompose(result -> result.then(hash ->
                         propose(AuthCommand.newBuilder().setUserChangePassword(user.setHashedPassword(hash)), call)));
+    }
+
+    // etcd 3.4 accepts any range.
+    private CompletableFuture<Result<Message>> grantPermission(AuthRoleGrantPermissionRequest request, V3Call call) {
+        var granted = request.getPerm();
+        boolean invalid = granted.getKey().isEmpty()
+                || KeyRange.of(granted.getKey(), granted.getRangeEnd()).isEmpty();
+        return request.hasPerm() && invalid && !context.settings().version().startsWith("3.4.")
+                ? CompletableFuture.completedFuture(V3Error.INVALID_AUTH_MANAGEMENT.result())
+                : propose(AuthCommand.newBuilder().setRoleGrantPermission(request), call);
     }
 
     private CompletableFuture<Result<AuthUserGetResponse>> getUser(AuthUserGetRequest request, V3Call call) {

@@ -95,8 +95,14 @@ final class WatchSession {
         if (error.code() == V3Error.Code.UNAVAILABLE) {
             // Clients retry a stream, but not a refused watch.
             fail(error);
-        } else {
+        } else if (!error.equals(V3Error.INVALID_TOKEN) && !error.equals(V3Error.AUTH_OLD_REVISION)) {
             refuse(reason(error));
+        } else if (watches.isEmpty()) {
+            // jetcd does not log in again after the other error.
+            refuse(reason(V3Error.INVALID_TOKEN));
+        } else {
+            // A stream cannot get a new token, and Go's client keeps it for as long as it has watches.
+            demandNewStream(error);
         }
     }
 
@@ -126,19 +132,19 @@ final class WatchSession {
         }
     }
 
-    /// Cancels the watches that have lost their permission.
+    /// Ends the stream if a watch has lost its permission.
     void checkAccess() {
         List.copyOf(watches.values()).forEach(this::checkAccess);
     }
 
-    /// Cancels a watch that has lost its permission. Call it after reading events and before sending them, so that the
-    /// permissions are at least as new as the events.
+    /// Ends the stream if the watch has lost its permission. Call it between reading events and sending them, so that
+    /// the permissions are at least as new as the events.
     ///
     /// @return whether it continues
     boolean checkAccess(V3Watch watch) {
         V3Error denied = context.checkRead(watch.identity, watch.range);
         if (denied != null) {
-            cancel(watch, denied);
+            demandNewStream(denied);
         }
         return denied == null;
     }
@@ -198,7 +204,7 @@ final class WatchSession {
         if (events.isEmpty()) {
             return;
         }
-        // A watch without permission is cancelled from the backlog, because the caller iterates over the watches.
+        // A watch without permission is ended from the backlog, because the caller iterates over the watches.
         if (outbox.hasRoom() && context.checkRead(watch.identity, watch.range) == null) {
             outbox.sendEvents(watch, events, header, false);
         } else {
@@ -253,6 +259,12 @@ final class WatchSession {
                     + " v3 watches; cancel some, or give the server a larger heap";
         }
         return usage.member.enter(WatchUsage.weight(range)) ? null : usage.member.refusal();
+    }
+
+    /// Clients resume their watches on a new stream, with a new token. Patroni would not notice a cancelled watch.
+    private void demandNewStream(V3Error cause) {
+        fail(new V3Error(
+                V3Error.Code.UNAVAILABLE, "open a new watch stream with current credentials: " + cause.text()));
     }
 
     private long freeId() {

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.v3.auth;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.muster.grpc.v3.AuthEnableRequest;
@@ -10,10 +12,15 @@ import io.muster.grpc.v3.AuthUserGrantRoleRequest;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
 import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.WatchRequest;
+import io.muster.grpc.v3.WatchResponse;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.v3.TestClient;
+import io.muster.keyspace.server.v3.TestStream;
 import io.muster.keyspace.server.v3.call.V3Settings;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -69,6 +76,16 @@ final class AuthCalls {
     static void enable(TestClient client) {
         addUser(client, "root");
         call(client, AuthEnableRequest.class, "");
+    }
+
+    /// Expects the stream to end, before any further response, in the way that makes clients open a new one.
+    static void assertMustResume(TestStream<WatchRequest, WatchResponse> watch, V3Error cause) {
+        Result<WatchResponse> next = watch.nextOrError();
+        assertTrue(
+                next instanceof Result.Failed<WatchResponse> failed
+                        && failed.error().code() == V3Error.Code.UNAVAILABLE
+                        && failed.error().text().endsWith(cause.text()),
+                next::toString);
     }
 
     static Message get(String key) {

@@ -13,6 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.AuthDisableRequest;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
@@ -20,14 +22,20 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.v3.TestClient;
 import io.muster.keyspace.server.v3.TestStream;
 import io.muster.keyspace.server.v3.V3Cluster;
+import io.muster.keyspace.server.v3.call.V3Call;
+import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Method;
+import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -123,11 +131,55 @@ class EveryMethodTest {
 
             enableV2();
             login(guest, "root", "v2").put("k", "secret");
-            WatchResponse last = watch.next();
-            assertTrue(last.getCanceled() && last.getEventsCount() == 0, last::toString);
+            AuthCalls.assertMustResume(watch, USER_EMPTY);
             keepAlive.request(renewal);
             assertEquals(Optional.of(USER_EMPTY), keepAlive.awaitEnd());
         }
+    }
+
+    @Test
+    void callsAdmittedBeforeV2AuthGetNothingAfterIt() {
+        enableV2();
+        V3Call early = new V3Call(guest, Identity.getDefaultInstance());
+        Set<String> served = methods()
+                .filter(method -> method instanceof V3Method.Unary<?, ?> unary
+                        && method.name().matches(".*\\.(KV|Lease|Auth|Lock|Election)/.*|.*/(Hash|HashKV|Alarm)")
+                        && handle(unary, early) instanceof Result.Ok)
+                .map(EveryMethodTest::name)
+                .collect(Collectors.toSet());
+        assertEquals(Set.of(), served);
+    }
+
+    @Test
+    void memberThatLearnsOfV2AuthLateLetsNobodyBecomeRoot() throws StartFailure {
+        var member = cluster.members().member(id);
+        V3Log lagging = (V3Log) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {V3Log.class}, (_, method, arguments) -> {
+                    if (Set.of("linearize", "propose").contains(method.getName())) {
+                        enableV2();
+                    }
+                    return method.invoke(member.v3(), arguments);
+                });
+        var service = new V3AuthService(
+                new V3Context(
+                        member,
+                        lagging,
+                        AuthCalls.settings(),
+                        Scheduler.SYSTEM,
+                        Runnable::run,
+                        new SimpleMeterRegistry()),
+                V3Policy.DEFAULT);
+        var addRole = (V3Method.Unary<?, ?>) service.methods().stream()
+                .filter(method -> name(method).equals("Auth/RoleAdd"))
+                .findFirst()
+                .orElseThrow();
+        assertEquals(USER_EMPTY.result(), handle(addRole, new V3Call(guest, Identity.getDefaultInstance())));
+        service.close();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <Q extends Message, A extends Message> Result<A> handle(V3Method.Unary<Q, A> method, V3Call call) {
+        return TestCluster.await(method.handler().apply((Q) sample(method.request()), call));
     }
 
     private void enableV2() {

@@ -88,6 +88,7 @@ class V3AuthServiceTest {
     private final List<V3Command> proposed = new CopyOnWriteArrayList<>();
     private volatile Duration ahead = Duration.ZERO;
     private volatile @Nullable MvccState staleAfterLinearize;
+    private volatile @Nullable MvccState staleUntilLinearize;
     private final AtomicReference<@Nullable MvccState> staleOnce = new AtomicReference<>();
 
     @BeforeAll
@@ -286,9 +287,46 @@ class V3AuthServiceTest {
 
             call(root, AuthUserRevokeRoleRequest.class, "name: 'walt' role: 'walt'");
             root.put("walt", "secret");
-            WatchResponse last = watch.next();
-            assertTrue(last.getCanceled() && last.getEventsCount() == 0, last::toString);
+            AuthCalls.assertMustResume(watch, PERMISSION_DENIED);
         }
+    }
+
+    // etcd's 12385
+    @Test
+    void watchStreamWhoseTokenHasExpiredEndsAtTheNextWatch() throws StartFailure {
+        WatchRequest create = request(WatchRequest.class, "create_request { key: 'quiet' }");
+        TestClient admin = login(client("--auth-token-ttl=3600"), "root", "pw");
+        try (var watch = admin.open(WatchRequest.class, WatchResponse.class)) {
+            watch.request(create);
+            assertFalse(watch.next().getCanceled());
+            ahead = Duration.ofHours(2);
+            watch.request(create);
+            AuthCalls.assertMustResume(watch, INVALID_TOKEN);
+        }
+        try (var watch = admin.open(WatchRequest.class, WatchResponse.class)) {
+            watch.request(create);
+            assertTrue(watch.next().getCancelReason().endsWith(INVALID_TOKEN.text()));
+        }
+    }
+
+    @Test
+    void memberCatchesUpBeforeItDenies() throws StartFailure {
+        TestClient late = client().withCertificate("late");
+        MvccState before = log().state();
+        addUser(root, "late");
+        staleUntilLinearize = before;
+        late.put("late", "1");
+    }
+
+    @Test
+    void permissionNeedsAValidRange() {
+        addUser(root, "vera");
+        for (String range : List.of("", "range_end: 'a'", "key: 'b' range_end: 'a'", "key: 'a' range_end: 'a'")) {
+            assertEquals(
+                    V3Error.INVALID_AUTH_MANAGEMENT,
+                    root.error(request(AuthRoleGrantPermissionRequest.class, "name: 'vera' perm { " + range + " }")));
+        }
+        call(root, AuthRoleGrantPermissionRequest.class, "name: 'vera' perm { key: 'b' range_end: '\\0' }");
     }
 
     @Test
@@ -316,6 +354,11 @@ class V3AuthServiceTest {
 
         addUser(admin, "jim");
         assertEquals(V3Error.AUTH_OLD_REVISION, admin.error(get("a")));
+        assertEquals(INVALID_TOKEN, admin.throughGateway().error(get("a")));
+        try (var watch = admin.open(WatchRequest.class, WatchResponse.class)) {
+            watch.request(request(WatchRequest.class, "create_request { key: 'a' }"));
+            assertTrue(watch.next().getCancelReason().endsWith(INVALID_TOKEN.text()));
+        }
         login(client, "jim", "pw").put("jim", "1");
         assertEquals(
                 INVALID_TOKEN,
@@ -350,9 +393,11 @@ class V3AuthServiceTest {
                             return real.now().plus(ahead);
                         }
                         case "state" -> {
-                            return Objects.requireNonNullElse(staleOnce.getAndSet(null), real.state());
+                            MvccState usual = Objects.requireNonNullElse(staleUntilLinearize, real.state());
+                            return Objects.requireNonNullElse(staleOnce.getAndSet(null), usual);
                         }
                         case "linearize" -> {
+                            staleUntilLinearize = null;
                             return real.linearize().whenComplete((_, _) -> staleOnce.set(staleAfterLinearize));
                         }
                         case "propose" -> proposed.add((V3Command) arguments[0]);

@@ -68,9 +68,7 @@ class ClusterWatchTest {
             addUser(guest, "root");
             addUser(guest, "ann");
             guest.call(AuthEnableRequest.getDefaultInstance(), Message.class);
-            assertEquals(
-                    "0@1 canceled: rpc error: code = InvalidArgument desc = etcdserver: user name is empty",
-                    anonymous.next());
+            assertTrue(anonymous.stream.awaitEnd().orElseThrow().text().endsWith(V3Error.USER_EMPTY.text()));
             assertEquals(
                     "-1@1 created canceled: rpc error: code = Unauthenticated desc = etcdserver: invalid auth token",
                     new Watching(guest.withToken("wrong.1"))
@@ -92,8 +90,8 @@ class ClusterWatchTest {
 
             root.call(AuthUserDeleteRequest.newBuilder().setName("ann").build(), Message.class);
             root.put("job/k", "secret");
-            assertTrue(watching.next()
-                    .endsWith("canceled: rpc error: code = PermissionDenied desc = etcdserver: permission denied"));
+            assertTrue(watching.stream.awaitEnd().orElseThrow().text().endsWith(V3Error.PERMISSION_DENIED.text()));
+            assertTrue(watching.received().isEmpty());
         }
     }
 

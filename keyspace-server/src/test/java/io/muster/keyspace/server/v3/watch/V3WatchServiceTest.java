@@ -228,13 +228,13 @@ class V3WatchServiceTest {
     }
 
     @Test
-    void enablingV2AuthCancelsBusyLaggingAndIdleWatches() {
+    void enablingV2AuthEndsBusyLaggingAndIdleStreams() {
         member.log.bySnapshot(() -> client.put("old", "v"));
         member.readersPaused = true;
-        watching.create(key("a"))
-                .create(key("old").setStartRevision(1))
-                .create(key("idle"))
-                .skip();
+        List<Watching> streams = List.of(
+                watching.create(key("a")).skip(),
+                new Watching(client).create(key("old").setStartRevision(1)).skip(),
+                new Watching(client).create(key("idle")).skip());
         member.v2Access = Access.of(true, List.of(), List.of());
         member.log
                 .propose(V3Command.newBuilder()
@@ -242,10 +242,14 @@ class V3WatchServiceTest {
                         .build())
                 .join();
         member.readersPaused = false;
-        String reason = " canceled: rpc error: code = InvalidArgument desc = etcdserver: user name is empty";
-        expect("1@3" + reason, "0@3" + reason);
+        expect();
         member.advance(Duration.ofMillis(100));
-        expect("2@3" + reason);
+        for (Watching ended : streams) {
+            assertEquals(List.of(), ended.received());
+            assertEquals(
+                    V3Error.Code.UNAVAILABLE,
+                    ended.stream.awaitEnd().orElseThrow().code());
+        }
     }
 
     @Test
