@@ -75,27 +75,22 @@ public final class Leases {
         }
     }
 
-    /// The keys of a lease, ascending.
-    public static List<ByteString> keys(TableReader tables, long id) {
-        return keys(tables, id, ByteString.EMPTY, Long.MAX_VALUE);
-    }
-
-    /// Visits the keys of a lease in ascending chunks, with no cursor open, until the visitor returns false. Applying a
-    /// command must not hold all of them.
+    /// Visits the keys of a lease in ascending chunks, with no cursor open, until the visitor returns false. Together
+    /// they may not fit the heap.
     public static boolean everyChunk(TableReader tables, long id, Predicate<List<ByteString>> visitor) {
-        List<ByteString> chunk = keys(tables, id, ByteString.EMPTY, CHUNK_BYTES);
+        List<ByteString> chunk = keys(tables, id, ByteString.EMPTY);
         while (!chunk.isEmpty() && visitor.test(chunk)) {
-            chunk = keys(tables, id, chunk.getLast().concat(ByteString.copyFrom(new byte[1])), CHUNK_BYTES);
+            chunk = keys(tables, id, chunk.getLast().concat(ByteString.copyFrom(new byte[1])));
         }
         return chunk.isEmpty();
     }
 
-    private static List<ByteString> keys(TableReader tables, long id, ByteString from, long maxBytes) {
+    private static List<ByteString> keys(TableReader tables, long id, ByteString from) {
         int prefix = row(KEYS, id).length;
         List<ByteString> keys = new ArrayList<>();
         // IDs are ordered as unsigned numbers, so -1 is the last.
         try (Cursor rows = tables.scan(Table.LEASES, keyRow(id, from), id == -1 ? null : row(KEYS, id + 1))) {
-            for (long bytes = 0; bytes < maxBytes && rows.next(); ) {
+            for (long bytes = 0; bytes < CHUNK_BYTES && rows.next(); ) {
                 byte[] row = rows.key();
                 keys.add(ByteString.copyFrom(row, prefix, row.length - prefix));
                 bytes += row.length;

@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// `etcdserverpb.Lease`.
 public final class V3LeaseService implements V3Service {
@@ -157,14 +159,15 @@ public final class V3LeaseService implements V3Service {
             if (lease == null) {
                 return Result.of(response.setTTL(-1).build());
             }
-            for (ByteString key :
-                    request.getKeys() ? Leases.keys(view.tables(), lease.getId()) : List.<ByteString>of()) {
-                V3Error refusal = context.checkRead(call.identity(), KeyRange.single(key));
-                refusal = refusal == null ? call.client().memory().grow(ITEM_BYTES + key.size()) : refusal;
-                if (refusal != null) {
-                    return refusal.result();
-                }
-                response.addKeys(key);
+            V3Error error = !request.getKeys()
+                    ? null
+                    : visitKeys(view, lease, key -> {
+                        V3Error refusal = context.checkRead(call.identity(), KeyRange.single(key));
+                        response.addKeys(key);
+                        return refusal == null ? call.client().memory().grow(ITEM_BYTES + key.size()) : refusal;
+                    });
+            if (error != null) {
+                return error.result();
             }
             long age = context.isLeader() ? 0 : context.log().now().toEpochMilli() - lease.getStampTime();
             return Result.of(response.setGrantedTTL(lease.getTtl())
@@ -186,11 +189,9 @@ public final class V3LeaseService implements V3Service {
         // As in etcd 3.5, the list needs read access to the keys of all leases.
         for (StoredLease lease :
                 context.check(call.identity(), Requires.ROOT) == null ? List.<StoredLease>of() : leases) {
-            for (ByteString key : Leases.keys(view.tables(), lease.getId())) {
-                refusal = context.checkRead(call.identity(), KeyRange.single(key));
-                if (refusal != null) {
-                    return refusal.result();
-                }
+            refusal = visitKeys(view, lease, key -> context.checkRead(call.identity(), KeyRange.single(key)));
+            if (refusal != null) {
+                return refusal.result();
             }
         }
         leases.sort(Comparator.comparingLong(lease -> lease.getStampTime() + 1000 * Leases.span(lease)));
@@ -198,6 +199,23 @@ public final class V3LeaseService implements V3Service {
                 .setHeader(context.header(view.state().revision()));
         leases.forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.getId())));
         return Result.of(response.build());
+    }
+
+    // Stops at the first error.
+    private static @Nullable V3Error visitKeys(
+            MvccView view, StoredLease lease, Function<ByteString, @Nullable V3Error> visitor) {
+        List<V3Error> errors = new ArrayList<>(1);
+        Leases.everyChunk(view.tables(), lease.getId(), keys -> {
+            for (ByteString key : keys) {
+                V3Error error = visitor.apply(key);
+                if (error != null) {
+                    errors.add(error);
+                    return false;
+                }
+            }
+            return true;
+        });
+        return errors.isEmpty() ? null : errors.getFirst();
     }
 
     private <A extends Message> CompletableFuture<Result<A>> propose(

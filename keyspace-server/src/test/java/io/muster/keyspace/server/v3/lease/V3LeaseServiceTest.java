@@ -84,6 +84,23 @@ class V3LeaseServiceTest {
         }
     }
 
+    @Test
+    void keysAreListedAcrossChunks() {
+        TestClient client = cluster().client(1);
+        long lease = client.grant(600);
+        List<String> keys = IntStream.range(0, 5)
+                .mapToObj(i -> "long/" + i + "x".repeat(70_000))
+                .toList();
+        keys.forEach(key -> client.put(key, "", lease));
+
+        var response = client.call(
+                LeaseTimeToLiveRequest.newBuilder().setID(lease).setKeys(true).build(), LeaseTimeToLiveResponse.class);
+
+        assertTrue(keys.equals(
+                response.getKeysList().stream().map(key -> key.toStringUtf8()).toList()));
+        client.call(LeaseRevokeRequest.newBuilder().setID(lease).build(), LeaseRevokeResponse.class);
+    }
+
     // etcd's issue 17425
     @Test
     void deposedLeaderRevokesNothing() {
