@@ -112,7 +112,8 @@ final class CatchUpStream {
     /// Handles the response to a request or heartbeat.
     void responded(long number, long matched) {
         if (isFree(number)) {
-            if (matched > position || loading) {
+            // Without a pin, the follower waits for this member's snapshot, which may also take minutes.
+            if (matched > position || loading || pin == null) {
                 progressed();
             }
             position = matched;

@@ -8,9 +8,11 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /// A replica of keys and values that counts what the engine asks of it.
@@ -22,6 +24,8 @@ final class MapReplica implements Replica {
     int snapshots;
     int loads;
     int applied;
+    /// Snapshots are saved only once this is complete.
+    CompletableFuture<Void> ready = CompletableFuture.allOf();
 
     MapReplica(int clusterVersion) {
         this.clusterVersion = clusterVersion;
@@ -58,12 +62,20 @@ final class MapReplica implements Replica {
     public SnapshotContent snapshot(long raftIndex) {
         snapshots++;
         Map<String, String> image = new TreeMap<>(values);
-        return out -> {
-            DataOutputStream data = new DataOutputStream(out);
-            data.writeInt(image.size());
-            for (Map.Entry<String, String> entry : image.entrySet()) {
-                data.writeUTF(entry.getKey());
-                data.writeUTF(entry.getValue());
+        return new SnapshotContent() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                DataOutputStream data = new DataOutputStream(out);
+                data.writeInt(image.size());
+                for (Map.Entry<String, String> entry : image.entrySet()) {
+                    data.writeUTF(entry.getKey());
+                    data.writeUTF(entry.getValue());
+                }
+            }
+
+            @Override
+            public void whenReady(Runnable task) {
+                var _ = ready.thenRun(task);
             }
         };
     }

@@ -216,6 +216,25 @@ class StateTransferTest {
     }
 
     @Test
+    void aSnapshotThatTakesMinutesToSaveIsSentDespiteTheWritesMeanwhile() {
+        EngineCluster cluster = filled(2);
+        MapReplica leader = cluster.leader().replica;
+        for (int saved = leader.snapshots; leader.snapshots == saved; ) {
+            fill(cluster, 1);
+        }
+        fill(cluster, KEYS / 2);
+        int expected = leader.snapshots + 1;
+        leader.ready = new CompletableFuture<>();
+        cluster.third().start();
+        cluster.runUntil("the snapshot", () -> leader.snapshots == expected);
+        fill(cluster, KEYS / 2);
+        cluster.run(Duration.ofSeconds(70));
+        leader.ready.complete(null);
+        assertCatchesUp(cluster);
+        assertEquals(expected, leader.snapshots);
+    }
+
+    @Test
     void aDiskThatLosesEverySnapshotGetsOnlyOneMoreUntilTheNextIsDue() throws IOException {
         EngineCluster cluster = filled(1);
         EngineCluster.Node leader = cluster.leader();
