@@ -26,6 +26,8 @@ public final class Storage implements AutoCloseable {
 
     // The part of a snapshot that was written before the disk was full. The state may have doubled since the last one.
     private volatile long unsavedBytes;
+    // The same for a copy of the v3 store, beyond its estimate. Only the next copy needs that space; writes do not.
+    private volatile long copyExcessBytes;
 
     private Storage(
             MemberFiles files,
@@ -200,7 +202,11 @@ public final class Storage implements AutoCloseable {
             content.writeTo(draft);
             return save(draft);
         } catch (OutOfSpace e) {
-            unsavedBytes = Math.max(unsavedBytes, draft.length());
+            if (content.v3Bytes() > 0) {
+                copyExcessBytes = Math.max(0, draft.length() - content.v3Bytes());
+            } else {
+                unsavedBytes = Math.max(unsavedBytes, draft.length());
+            }
             draft.discard();
             throw e;
         } catch (SnapshotContent.Outdated e) {
@@ -267,6 +273,11 @@ public final class Storage implements AutoCloseable {
     public long wantedBytes() {
         long snapshot = snapshots.newest().map(Snapshot::v2Bytes).orElse(0L);
         return log.nextSegmentBytes() + Math.max(snapshot, unsavedBytes) + SPARE_BYTES;
+    }
+
+    /// The free bytes that saving this content needs, without using up those of [#wantedBytes()].
+    public long wantedBytes(SnapshotContent content) {
+        return wantedBytes() + (content.v3Bytes() > 0 ? content.v3Bytes() + copyExcessBytes : 0);
     }
 
     /// Removes all files that are only kept for the configured retention or a pin, because the disk is short of space.

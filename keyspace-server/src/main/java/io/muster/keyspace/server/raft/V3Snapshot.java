@@ -5,6 +5,7 @@ import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Header;
 import io.muster.keyspace.wire.V3Mark;
+import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.IOException;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// The state of a member that uses v3, in the layout of [V3Header]. It is ready once the v3 store has reached its
 /// entry. A whole state has a view of that store. A local one only flushes it, so that the log before is not needed.
 final class V3Snapshot implements SnapshotContent {
+    // What the rows of one version take in a dump, beyond its logical size.
+    private static final long VERSION_BYTES = 160;
+
     private final V3Data data;
     private final StoreImage image;
     private final V3Mark mark;
@@ -41,8 +45,13 @@ final class V3Snapshot implements SnapshotContent {
     @Override
     public long v3Bytes() {
         MvccView copied = view.getNow(null);
+        if (copied == null) {
+            return 0;
+        }
+        MvccState state = copied.state();
+        long versions = Math.max(state.keys(), state.revision() - state.compactRevision());
         // The tables repeat each key.
-        return copied == null ? 0 : 1 + copied.state().logicalBytes() / 4 * 5;
+        return 1 + state.logicalBytes() / 4 * 5 + versions * VERSION_BYTES;
     }
 
     @Override

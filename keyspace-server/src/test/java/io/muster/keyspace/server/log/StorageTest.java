@@ -9,6 +9,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.FaultyDisk;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -268,6 +269,30 @@ class StorageTest {
         try (Storage storage = open()) {
             assertEquals(2, storage.recovered().snapshot().orElseThrow().meta().index());
             assertEquals(List.of("e3", "e4"), texts(storage));
+        }
+    }
+
+    @Test
+    void aCopyOfTheV3StoreThatDoesNotFitLeavesTheSpaceToWrites() throws IOException {
+        SnapshotContent underestimated = new SnapshotContent() {
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                out.write(new byte[8 << 20]);
+            }
+
+            @Override
+            public long v3Bytes() {
+                return 1 << 20;
+            }
+        };
+        FaultyDisk.Faults faults = new FaultyDisk.Faults();
+        try (Storage storage = Storage.open(dataDir("", null, 7), new FaultyDisk(faults), SMALL, FEW)) {
+            long wanted = storage.wantedBytes();
+            long free = wanted + (2 << 20);
+            faults.space.set(free);
+            assertThrows(OutOfSpace.class, () -> storage.save(snapshotAt(3), underestimated));
+            assertEquals(wanted, storage.wantedBytes());
+            assertTrue(storage.wantedBytes(underestimated) > free, "another attempt would fill the disk again");
         }
     }
 

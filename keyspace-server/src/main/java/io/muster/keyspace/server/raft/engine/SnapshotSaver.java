@@ -65,8 +65,9 @@ final class SnapshotSaver {
     // Returns why there is no space; empty when the snapshot is saved or outdated.
     private Optional<String> write(Unsaved snapshot) throws IOException {
         // A snapshot that may not fit must not use up the space that the log still needs.
-        if (storage.freeSpace().measure() < storage.wantedBytes() + snapshot.content.v3Bytes()) {
-            return Optional.of("not enough space for the snapshot and the log");
+        long wanted = storage.wantedBytes(snapshot.content);
+        if (storage.freeSpace().measure() < wanted) {
+            return Optional.of("not enough space for the snapshot and the log, which need " + wanted + " bytes");
         }
         try {
             storage.save(snapshot.meta, snapshot.content);
