@@ -8,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.testing.Eventually;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +23,36 @@ class MaxClusterVersionTest {
 
     @TempDir
     private Path root;
+
+    @Test
+    void quorumOfANewClusterServesV3BeforeItsLastMemberStarts() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            List<Servers.Place> places = List.of(servers.place("a"), servers.place("b"), servers.place("late"));
+            String cluster = "--initial-cluster="
+                    + places.stream().map(Servers.Place::listed).collect(Collectors.joining(","));
+            servers.start(places.get(0), cluster);
+            servers.start(places.get(1), cluster);
+
+            Eventually.await(
+                    "a v3 write", () -> v3(servers, places.get(1), "put").statusCode() == 200);
+            servers.start(places.get(2), cluster);
+
+            Eventually.await(
+                    "the key on the late member",
+                    () -> v3(servers, places.get(2), "range").body().contains("\"count\":\"1\""));
+        }
+    }
+
+    @Test
+    void heldClusterRefusesV3WithTheRemedy() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            Servers.Place place = servers.place("held");
+            servers.start(place, HOLD);
+
+            Eventually.await(
+                    "the refusal", () -> v3(servers, place, "put").body().contains("without --max-cluster-version"));
+        }
+    }
 
     @Test
     void heldMemberKeepsTheOldFormatAndRaisedClusterRefusesTheFlag() throws Exception {
@@ -61,5 +94,9 @@ class MaxClusterVersionTest {
                     assertThrows(StartFailure.class, () -> servers.start(first)).getMessage());
             assertTrue(newer.contains("cluster version 99 needs a newer release of Muster"), newer);
         }
+    }
+
+    private static HttpResponse<String> v3(Servers servers, Servers.Place to, String method) throws Exception {
+        return servers.send("POST", to, "/v3/kv/" + method, "application/json", "{\"key\":\"YQ==\"}");
     }
 }

@@ -97,6 +97,7 @@ final class MemberParts {
                 keyspace,
                 patience,
                 this.settings.maxClusterVersion() < V3Log.CLUSTER_VERSION ? 0 : 2 * election.toNanos(),
+                this::raiseForV3,
                 () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
                 new DigestLog(),
                 new CompletableFuture<>(),
@@ -254,6 +255,10 @@ final class MemberParts {
 
     private int clusterVersion() {
         return store.cluster().version();
+    }
+
+    private void raiseForV3() {
+        versions.raiseWithoutUnstarted();
     }
 
     private boolean leads() {

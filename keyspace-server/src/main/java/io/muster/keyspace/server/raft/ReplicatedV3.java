@@ -165,6 +165,7 @@ final class ReplicatedV3 implements V3Log {
         if (isCapable() || scheduler.nanoTime() - untilNanos >= 0) {
             capable.complete(isCapable());
         } else {
+            setup.engine().execute(setup.raise());
             scheduler.after(VERSION_POLL_NANOS, () -> pollVersion(capable, untilNanos));
         }
     }

@@ -31,6 +31,7 @@ final class V3Replica {
     ///
     /// @param patienceNanos how long a request waits for the store
     /// @param raiseNanos how long a request waits for cluster version 3
+    /// @param raise tries to raise the cluster version, on the engine's thread
     /// @param now the time by the v3 store's clock
     /// @param digests gets those of the v3 store
     /// @param inUse see [MemberView#v3InUse]
@@ -42,6 +43,7 @@ final class V3Replica {
             ReplicatedKeyspace keyspace,
             long patienceNanos,
             long raiseNanos,
+            Runnable raise,
             Supplier<Instant> now,
             DigestLog digests,
             CompletableFuture<Void> inUse,

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.raft;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.Outbox;
 import io.muster.keyspace.server.raft.engine.RaftEngine;
@@ -52,6 +53,27 @@ final class VersionRaiser {
             engine.readIndex(this::commit, () -> underWay = false);
         } else if (store.cluster().version() < known.supportedVersion()) {
             reportBlockers(announced);
+        }
+    }
+
+    /// Raises the version for a v3 request if only members that have never started stand in the way, so that a quorum
+    /// of a new cluster can serve it. For the engine's thread of any member that is up to date.
+    void raiseWithoutUnstarted() {
+        Map<Long, Integer> announced = announced();
+        for (MemberInfo member : known.members()) {
+            // A member publishes its client URLs at its first start.
+            if (member.id() != self
+                    && member.clientUrls().isEmpty()
+                    && !links.isConnected(member.id())
+                    && links.versionOf(member.id()) == 0) {
+                announced.remove(member.id());
+            }
+        }
+        if (!underWay
+                && Collections.min(announced.values()) >= V3Log.CLUSTER_VERSION
+                && store.cluster().version() < V3Log.CLUSTER_VERSION) {
+            underWay = true;
+            var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
         }
     }
 

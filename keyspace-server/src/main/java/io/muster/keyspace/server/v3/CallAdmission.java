@@ -11,9 +11,9 @@ import io.muster.keyspace.server.v3.call.V3Gate;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Requests;
 import io.muster.keyspace.server.v3.call.V3Responses;
+import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,10 +37,6 @@ final class CallAdmission implements V3Dispatcher {
     // These describe the cluster, whatever its version, and also without a quorum.
     private static final Set<String> DESCRIPTIVE = Set.of(
             STATUS, "etcdserverpb.Cluster/MemberList", "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch");
-
-    // A new cluster raises its version shortly after its first election.
-    private static final Duration VERSION_POLL = Duration.ofMillis(50);
-    private static final int VERSION_POLLS = 60;
 
     private final V3Context context;
     private final V3Gate gate;
@@ -108,10 +104,9 @@ final class CallAdmission implements V3Dispatcher {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal.result());
         }
-        CompletableFuture<Result<Integer>> usable = DESCRIPTIVE.contains(method.name())
-                ? CompletableFuture.completedFuture(
-                        Result.of(context.member().cluster().version()))
-                : context.log().caughtUp().thenCompose(ready -> ready.then(_ -> awaitVersion(VERSION_POLLS)));
+        CompletableFuture<Result<MvccState>> usable = DESCRIPTIVE.contains(method.name())
+                ? CompletableFuture.completedFuture(Result.of(context.log().state()))
+                : usable();
         return usable.thenCompose(ready -> ready.then(_ -> gate.admit(client, method.requires())))
                 .thenApply(admitted -> admitted.map(identity -> new V3Call(client, identity)));
     }
@@ -128,23 +123,25 @@ final class CallAdmission implements V3Dispatcher {
         return client.requiresLeader() && context.member().status().leaderId() == 0 ? V3Error.NO_LEADER : null;
     }
 
-    private CompletableFuture<Result<Integer>> awaitVersion(int polls) {
-        int version = context.member().cluster().version();
-        if (version >= V3Log.CLUSTER_VERSION) {
-            return CompletableFuture.completedFuture(Result.of(version));
+    private CompletableFuture<Result<MvccState>> usable() {
+        if (context.member().cluster().version() >= V3Log.CLUSTER_VERSION) {
+            return context.log().caughtUp();
         }
-        if (polls == 0) {
-            // Not UNAVAILABLE, which clients retry until their timeout without showing the text.
-            return CompletableFuture.completedFuture(new V3Error(
-                            V3Error.Code.FAILED_PRECONDITION,
-                            V3Error.NOT_CAPABLE.text() + ": the v3 API needs cluster version " + V3Log.CLUSTER_VERSION
-                                    + ", but the cluster has version " + version
-                                    + "; upgrade and start every member, without --max-cluster-version")
-                    .result());
-        }
-        var later = new CompletableFuture<Integer>();
-        context.scheduler().after(VERSION_POLL.toNanos(), () -> later.complete(polls - 1));
-        return later.thenCompose(this::awaitVersion);
+        return context.log()
+                .linearize()
+                .thenApply(ready -> ready.equals(V3Error.NOT_CAPABLE.result())
+                        ? versionTooLow().result()
+                        : ready);
+    }
+
+    // Not UNAVAILABLE, which clients retry until their timeout without showing the text.
+    private V3Error versionTooLow() {
+        return new V3Error(
+                V3Error.Code.FAILED_PRECONDITION,
+                V3Error.NOT_CAPABLE.text() + ": the v3 API needs cluster version " + V3Log.CLUSTER_VERSION
+                        + ", but the cluster has version "
+                        + context.member().cluster().version()
+                        + "; upgrade and start every member, without --max-cluster-version");
     }
 
     private static V3Error report(V3Method<?, ?> method, Throwable fault) {
