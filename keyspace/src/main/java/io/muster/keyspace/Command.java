@@ -8,6 +8,7 @@ import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -147,11 +148,21 @@ public sealed interface Command
     }
 
     /// A command of the v3 API, which has its own store. It changes nothing in this one.
-    @SuppressWarnings("ArrayRecordComponent") // never compared, and a copy would slow every write
+    @SuppressWarnings("ArrayRecordComponent") // a copy would slow every write
     record V3(byte[] encoded) implements Command {
         @Override
         public int clusterVersion() {
             return 3;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof V3 command && Arrays.equals(encoded, command.encoded);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(encoded);
         }
     }
 

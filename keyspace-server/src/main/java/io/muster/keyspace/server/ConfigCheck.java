@@ -115,7 +115,7 @@ final class ConfigCheck {
 
     private List<String> differences() {
         List<String> differences = new ArrayList<>(List.of(
-                "the v3 API is not served",
+                "the v3 data of an etcd directory is not migrated",
                 "Muster and etcd members cannot form one cluster; stop all etcd members before the first start"));
         if (config.clients().v2() && !config.v2Requested()) {
             differences.add("the v2 API is served, which etcd 3.4 and later do only with --enable-v2");

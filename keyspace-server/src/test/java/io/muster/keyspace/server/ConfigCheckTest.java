@@ -29,14 +29,14 @@ class ConfigCheckTest {
                 place().secured(),
                 "--auto-tls",
                 "--peer-auto-tls",
-                "--quota-backend-bytes=1",
+                "--backend-batch-limit=1",
                 "--wal-dir=" + dir.resolve("wal"),
                 "--log-outputs=" + dir.resolve("log"),
                 "--listen-metrics-urls=unix://" + dir.resolve("socket"));
 
         assertTrue(check.passed(), check.report());
-        assertTrue(check.report().contains("no effect: --quota-backend-bytes"), check.report());
-        assertTrue(check.report().contains("differs from etcd: the v3 API"), check.report());
+        assertTrue(check.report().contains("no effect: --backend-batch-limit"), check.report());
+        assertTrue(check.report().contains("differs from etcd: the v3 data"), check.report());
         assertEquals(List.of(dir), files());
     }
 

@@ -46,6 +46,7 @@ class EntryCodecTest {
             new Command.SetVersions(Map.of(-1L, 2, 7L, 3)),
             new Command.SetHistory(-5, true),
             new Command.BumpIndex(),
+            new Command.V3(new byte[] {0, -1, 7}),
             new Command.Adopt(
                     ClusterMembers.of(
                             List.of(new MemberInfo(-2, "m", List.of("http://a:2380"), List.of())), List.of(-5L)),
@@ -134,7 +135,7 @@ class EntryCodecTest {
     @Test
     void anotherFormatIsNamed() {
         var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}, 0));
-        assertEquals("batch of commands has format 9, this build reads 5: use the build that wrote it", e.getMessage());
+        assertEquals("batch of commands has format 9, this build reads 7: use the build that wrote it", e.getMessage());
     }
 
     @Test

@@ -104,6 +104,7 @@ final class Etcd3Flags {
 
     private static List<Flag> experimental() {
         return List.of(
+                ignored("experimental-max-learners", INTEGER, "use --max-learners"),
                 ignored("experimental-compact-hash-check-enabled", SWITCH, CHECKS),
                 ignored("experimental-enable-lease-checkpoint", SWITCH, LEASES),
                 ignored("experimental-enable-lease-checkpoint-persist", SWITCH, LEASES),

@@ -68,7 +68,6 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                         "",
                         "same as --watch-progress-notify-interval"),
                 obeyed("max-learners", INTEGER, "1", "maximum learners in the cluster, up to 2"),
-                obeyed("experimental-max-learners", INTEGER, "", "same as --max-learners"),
                 obeyed(
                         "auth-token",
                         new Kind.Text(),
@@ -129,7 +128,7 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
     }
 
     private int maxLearners() {
-        String name = graduated("max-learners");
+        String name = "max-learners";
         long wanted = number(name);
         if (wanted > ClusterMembers.LEARNERS_MAX) {
             values.warn("--" + name + "=" + wanted + " is above Muster's limit; a cluster accepts "
