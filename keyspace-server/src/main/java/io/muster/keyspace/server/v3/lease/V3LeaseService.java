@@ -49,6 +49,7 @@ public final class V3LeaseService implements V3Service {
     private final LeaseTimers timers = new LeaseTimers();
     private final LeaseTracker tracker;
     private final LeaseExpiry expiry;
+    private final PendingRenewals renewals;
     private final Counter granted;
     private final Counter revoked;
     private final Counter renewed;
@@ -57,6 +58,7 @@ public final class V3LeaseService implements V3Service {
         this.context = context;
         this.tracker = new LeaseTracker(context, timers);
         this.expiry = new LeaseExpiry(context, timers, tracker::millis);
+        this.renewals = new PendingRenewals(context.member()::status);
         this.granted = counter("granted");
         this.revoked = counter("revoked");
         this.renewed = counter("renewed");
@@ -102,6 +104,7 @@ public final class V3LeaseService implements V3Service {
     public void tick() {
         tracker.tick();
         expiry.tick();
+        renewals.tick();
     }
 
     public CompletableFuture<Result<LeaseGrantResponse>> grant(LeaseGrantRequest request, V3Call call) {
@@ -141,7 +144,8 @@ public final class V3LeaseService implements V3Service {
     }
 
     public CompletableFuture<Result<LeaseKeepAliveResponse>> keepAlive(LeaseKeepAliveRequest request, V3Call call) {
-        return propose(LeaseCommand.newBuilder().setKeepAlive(request), call, LeaseKeepAliveResponse.class)
+        return renewals.propose(() ->
+                        propose(LeaseCommand.newBuilder().setKeepAlive(request), call, LeaseKeepAliveResponse.class))
                 .thenApply(result -> result.map(response -> {
                     renewed.increment(response.getTTL() > 0 ? 1 : 0);
                     return response.toBuilder()
