@@ -18,11 +18,13 @@ import io.muster.keyspace.server.v3.call.V3Call;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Service;
+import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.kv.RequestCheck;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /// `etcdserverpb.KV`.
 public final class V3KvService implements V3Service {
     private static final String NAME = "etcdserverpb.KV/";
+    private static final V3Error CANCELLED = new V3Error(V3Error.Code.CANCELLED, "context canceled");
 
     private final V3Context context;
     private final KvMeters meters;
@@ -77,7 +80,7 @@ public final class V3KvService implements V3Service {
     public CompletableFuture<Result<RangeResponse>> range(RangeRequest request, V3Call call) {
         return unless(
                 RequestCheck.check(request),
-                () -> context.read(call.identity(), !request.getSerializable(), view -> view.range(
+                () -> read(call, !request.getSerializable(), view -> view.range(
                                 request, call.identity(), call.client().memory())
                         .map(response -> {
                             meters.ranges.increment();
@@ -121,12 +124,20 @@ public final class V3KvService implements V3Service {
 
     private CompletableFuture<Result<TxnResponse>> run(TxnRequest request, V3Call call) {
         return RequestCheck.isReadOnly(request)
-                ? context.read(
-                        call.identity(),
+                ? read(
+                        call,
                         !isSerializable(request),
                         view -> view.read(
                                 request, call.identity(), call.client().memory()))
                 : context.propose(V3Command.newBuilder().setTxn(request), call.identity(), TxnResponse.class);
+    }
+
+    // Clients that time out and retry would otherwise keep the readers busy with requests that nobody waits for.
+    private <A> CompletableFuture<Result<A>> read(
+            V3Call call, boolean linearizable, Function<MvccView, Result<A>> query) {
+        CompletableFuture<Void> ended = call.client().ended().toCompletableFuture();
+        return context.read(
+                call.identity(), linearizable, view -> ended.isDone() ? CANCELLED.result() : query.apply(view));
     }
 
     // Unlike in etcd, comparisons without any range are linearizable: the client has not asked for less.
