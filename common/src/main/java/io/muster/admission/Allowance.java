@@ -9,6 +9,12 @@ public final class Allowance implements AutoCloseable {
     /// A call that holds more is large. A single v3 value of the default maximum size is not.
     public static final int LARGE_BYTES = 2 << 20;
 
+    /// About how much heap a nested message or a list element of a request takes, besides its encoded size.
+    public static final int OBJECT_BYTES = 96;
+
+    // Less than half, because a budget that is half full ends the streams that are not read.
+    private static final int SPARE_SHARE = 4;
+
     private final Budget ordinary;
     private final Budget large;
 
@@ -18,6 +24,7 @@ public final class Allowance implements AutoCloseable {
     private Reservation reservation;
     private long held;
     private boolean closed;
+    private boolean sparing;
 
     public Allowance(Budget budget) {
         this(budget, budget);
@@ -32,12 +39,19 @@ public final class Allowance implements AutoCloseable {
         this.reservation = ordinary.reserve();
     }
 
+    /// Leaves a quarter of each budget to others from here on. For streams, which may hold their bytes for long.
+    public synchronized void leaveSpare() {
+        sparing = true;
+    }
+
     /// Adds bytes; false, without a change, if the budget has too few or this allowance is closed.
     public synchronized boolean grow(long bytes) {
         Budget wanted = held + bytes > LARGE_BYTES ? large : held == 0 ? ordinary : current;
         lastAsked = wanted;
         long more = counted(held + bytes) - counted(held);
-        if (wanted == current ? more > 0 && !reservation.grow(more) : !moveTo(wanted, counted(held + bytes))) {
+        if (wanted == current
+                ? more > 0 && !reservation.grow(more, spare(wanted))
+                : !moveTo(wanted, counted(held + bytes))) {
             return false;
         }
         held += bytes;
@@ -67,13 +81,17 @@ public final class Allowance implements AutoCloseable {
 
     private boolean moveTo(Budget budget, long bytes) {
         Reservation next = budget.reserve();
-        if (closed || !next.grow(bytes)) {
+        if (closed || !next.grow(bytes, spare(budget))) {
             return false;
         }
         reservation.close();
         reservation = next;
         current = budget;
         return true;
+    }
+
+    private long spare(Budget budget) {
+        return sparing ? budget.most() / SPARE_SHARE : 0;
     }
 
     private static long counted(long bytes) {

@@ -18,8 +18,13 @@ public final class Reservation implements AutoCloseable {
     }
 
     /// Takes more units; false if the budget has too few, or this reservation is closed.
-    public synchronized boolean grow(long units) {
-        if (closed || !budget.enter(units)) {
+    public boolean grow(long units) {
+        return grow(units, 0);
+    }
+
+    /// Takes more units if at least `spare` remain for others.
+    public synchronized boolean grow(long units, long spare) {
+        if (closed || !budget.enter(units, spare)) {
             return false;
         }
         held += units;

@@ -10,7 +10,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.muster.admission.Allowance;
 import io.muster.admission.Audience;
@@ -51,12 +50,12 @@ final class Calls extends HandlerRegistry {
     private final Map<String, Metadata.Key<String>> headerKeys = new ConcurrentHashMap<>();
     private final GrpcPort.Limits limits;
     private final Entrance entrance;
-    private final String otherwise;
+    private final Services services;
 
     Calls(Services services, GrpcPort.Limits limits, Entrance entrance) {
         this.limits = limits;
         this.entrance = entrance;
-        this.otherwise = services.otherwise();
+        this.services = services;
         // The table checks and logs the routes. This port identifies nobody, so each method checks its own callers.
         RouteTable<String, ServerMethodDefinition<?, ?>> routes =
                 new RouteTable<>("grpc", Set.of(Audience.ANYONE, Audience.TOKEN_HOLDERS, Audience.V3_USERS));
@@ -80,6 +79,10 @@ final class Calls extends HandlerRegistry {
         return known != null && known.getMethodDescriptor().getType() == MethodType.UNARY;
     }
 
+    boolean mayWait(String path) {
+        return !isUnary(path) || services.mayWait(path.substring(1));
+    }
+
     /// Delays the end of a stream, because etcd's client reopens it within milliseconds.
     static void afterPause(Runnable end) {
         CompletableFuture.delayedExecutor(PAUSE_SECONDS, TimeUnit.SECONDS, Runnable::run)
@@ -96,13 +99,13 @@ final class Calls extends HandlerRegistry {
                 .setFullMethodName(name)
                 .build();
         return ServerMethodDefinition.create(method, handler(false, (call, _) -> {
-            refuse(call, new Refusal(Code.UNIMPLEMENTED, name + " is not served here: " + otherwise));
+            refuse(call, new Refusal(Code.UNIMPLEMENTED, name + " is not served here: " + services.otherwise()));
             return new ServerCall.Listener<>() {};
         }));
     }
 
-    private <Q extends MessageLite, A extends MessageLite> ServerMethodDefinition<Optional<Q>, A> definition(
-            Services.Offer<Q, A> offer) {
+    private <Q extends MessageLite, A extends MessageLite>
+            ServerMethodDefinition<Optional<EncodedRequest<Q>>, A> definition(Services.Offer<Q, A> offer) {
         return switch (offer) {
             case Services.Single<Q, A> single ->
                 ServerMethodDefinition.create(
@@ -115,32 +118,13 @@ final class Calls extends HandlerRegistry {
         };
     }
 
-    private static <Q extends MessageLite, A extends MessageLite> MethodDescriptor<Optional<Q>, A> descriptor(
-            Method<Q, A> method, MethodType type) {
+    private static <Q extends MessageLite, A extends MessageLite>
+            MethodDescriptor<Optional<EncodedRequest<Q>>, A> descriptor(Method<Q, A> method, MethodType type) {
         return MethodDescriptor.newBuilder(
-                        new Requests<>(ProtoLiteUtils.marshaller(method.question())),
-                        ProtoLiteUtils.marshaller(method.answer()))
+                        new EncodedRequest.Reader<>(method.question()), ProtoLiteUtils.marshaller(method.answer()))
                 .setType(type)
                 .setFullMethodName(method.name())
                 .build();
-    }
-
-    /// Parses a malformed request as empty. gRPC would log a stack trace for each.
-    private record Requests<Q>(MethodDescriptor.Marshaller<Q> messages)
-            implements MethodDescriptor.Marshaller<Optional<Q>> {
-        @Override
-        public InputStream stream(Optional<Q> request) {
-            return messages.stream(request.orElseThrow());
-        }
-
-        @Override
-        public Optional<Q> parse(InputStream stream) {
-            try {
-                return Optional.of(messages.parse(stream));
-            } catch (StatusRuntimeException e) {
-                return Optional.empty();
-            }
-        }
     }
 
     private interface Opening<Q, A> {

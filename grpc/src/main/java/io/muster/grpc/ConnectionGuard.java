@@ -9,7 +9,6 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /// Applies the client timeout to one connection's frames, and the response budget to the frames that wait for its
 /// socket. [StreamGuard] does the same for its streams. For the connection's thread.
@@ -24,11 +23,10 @@ final class ConnectionGuard implements AutoCloseable {
     private long unsentBytes;
 
     /// @param channel has gRPC's handlers, and has read nothing yet
-    /// @param isUnary whether a path is that of a method with one request
-    ConnectionGuard(Channel channel, GrpcPort.Limits limits, Predicate<String> isUnary) {
+    ConnectionGuard(Channel channel, GrpcPort.Limits limits, Calls calls) {
         this.channel = channel;
         this.limits = limits;
-        this.streams = StreamGuard.install(channel.pipeline().context(Http2ConnectionHandler.class), limits, isUnary);
+        this.streams = StreamGuard.install(channel.pipeline().context(Http2ConnectionHandler.class), limits, calls);
         this.output = new Allowance(limits.responseBytes());
         long millis = limits.timeout().toMillis();
         this.timer = channel.eventLoop().scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);

@@ -56,6 +56,11 @@ public final class GrpcPort implements AutoCloseable {
         this.entrance = entrance;
     }
 
+    /// The part of the budget for open calls that streams and other waiting calls must leave free.
+    public static long spareForShortCalls(Budget callBytes) {
+        return callBytes.most() / 16;
+    }
+
     /// The connection for a client that has sent the first line of HTTP/2's preface.
     public AbstractConnection connect(EndPoint endPoint, Executor executor) {
         return new GrpcConnection(endPoint, executor, limits.policy().strict(), this::accept);

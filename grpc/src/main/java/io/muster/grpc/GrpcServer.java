@@ -27,7 +27,7 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
         Logger library = Logger.getLogger("io.grpc");
         library.setLevel(Level.SEVERE);
         Calls calls = new Calls(services, limits, entrance);
-        HandOver door = new HandOver(channel -> new ConnectionGuard(channel, limits, calls::isUnary));
+        HandOver door = new HandOver(channel -> new ConnectionGuard(channel, limits, calls));
         EventLoopGroup loops = new MultiThreadIoEventLoopGroup(
                 Runtime.getRuntime().availableProcessors(),
                 new DefaultThreadFactory("grpc", true),

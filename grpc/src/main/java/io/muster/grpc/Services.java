@@ -3,7 +3,9 @@ package io.muster.grpc;
 import com.google.protobuf.MessageLite;
 import io.muster.admission.Audience;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -11,6 +13,7 @@ import java.util.function.BiFunction;
 public final class Services {
     private final String otherwise;
     private final List<Offer<?, ?>> offers = new ArrayList<>();
+    private final Set<String> waiting = new HashSet<>();
 
     /// A method and who serves it.
     sealed interface Offer<Q extends MessageLite, A extends MessageLite> {
@@ -46,6 +49,15 @@ public final class Services {
             Method<Q, A> method, Audience audience, BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
         offers.add(new Streaming<>(method, audience, server));
         return this;
+    }
+
+    /// Declares that a method's calls may wait for any time. Like streams, they must leave room for short calls.
+    public void declareWaiting(String name) {
+        waiting.add(name);
+    }
+
+    boolean mayWait(String name) {
+        return waiting.contains(name);
     }
 
     List<Offer<?, ?>> offers() {

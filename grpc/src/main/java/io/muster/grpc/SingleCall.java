@@ -11,7 +11,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one question and one answer.
-final class SingleCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Optional<Q>> {
+final class SingleCall<Q extends MessageLite, A extends MessageLite>
+        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> {
     private final ServerCall<?, A> call;
     private final GrpcCaller caller;
     private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server;
@@ -35,11 +36,14 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
     }
 
     @Override
-    public void onMessage(Optional<Q> message) {
+    public void onMessage(Optional<EncodedRequest<Q>> message) {
         if (message.isEmpty()) {
             reject(Code.INVALID_ARGUMENT, Calls.MALFORMED);
-        } else if (input.grow(message.get().getSerializedSize())) {
-            question = message.get();
+        } else if (input.grow(message.get().heapBytes())) {
+            question = message.get().parse();
+            if (question == null) {
+                reject(Code.INVALID_ARGUMENT, Calls.MALFORMED);
+            }
         } else {
             reject(Code.RESOURCE_EXHAUSTED, input.refusal());
         }

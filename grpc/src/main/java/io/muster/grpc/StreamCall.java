@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// gRPC reports only that it has sent everything. So it gets the messages in batches, and each batch counts against
 /// the response budget until then.
-final class StreamCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<Optional<Q>>
-        implements Stream.Answers<A> {
+final class StreamCall<Q extends MessageLite, A extends MessageLite>
+        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> implements Stream.Answers<A> {
     // What may wait for a client of a strict port, in addition to the batch that is being sent.
     private static final long WAITING_BYTES_MAX = 1 << 20;
 
@@ -52,21 +52,29 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         this.call = call;
         this.limits = limits;
         this.output = caller.responseMemory();
+        if (!limits.policy().strict()) {
+            output.leaveSpare();
+        }
         call.setOnReadyThreshold(1);
         this.stream = server.apply(this, caller);
         call.request(1);
     }
 
     @Override
-    public void onMessage(Optional<Q> parsed) {
-        if (parsed.isEmpty()) {
+    public void onMessage(Optional<EncodedRequest<Q>> encoded) {
+        if (encoded.isEmpty()) {
             refuse(new Refusal(Code.INVALID_ARGUMENT, Calls.MALFORMED));
             return;
         }
-        Q message = parsed.get();
         Allowance input = new Allowance(limits.bodyBytes());
-        if (!input.grow(message.getSerializedSize())) {
+        if (!input.grow(encoded.get().heapBytes())) {
             abort(input.refusal());
+            return;
+        }
+        Q message = encoded.get().parse();
+        if (message == null) {
+            input.close();
+            refuse(new Refusal(Code.INVALID_ARGUMENT, Calls.MALFORMED));
             return;
         }
         CompletionStage<Void> stage = stream.take(message);

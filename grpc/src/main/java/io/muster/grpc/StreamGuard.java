@@ -16,7 +16,6 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /// Applies the budgets and the client timeout to the streams of one connection. It sits between Netty's decoder and
 /// gRPC, which reports only complete messages. For the connection's thread.
@@ -24,35 +23,28 @@ final class StreamGuard extends Http2FrameListenerDecorator {
     // The objects of Netty and gRPC, and the free bytes for input and output.
     private static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
 
-    // The part of the budget for calls that only unary ones may take.
-    private static final int UNARY_SHARE = 16;
-
     // Time for a client to close its side of a call that the server has ended.
     private static final int LINGER_SECONDS = 1;
 
     private final Http2ConnectionHandler http2;
     private final ChannelHandlerContext context;
     private final GrpcPort.Limits limits;
-    private final Predicate<String> isUnary;
+    private final Calls calls;
     private final Map<Integer, StreamUsage> streams = new HashMap<>();
 
     private StreamGuard(
-            Http2ConnectionHandler http2,
-            ChannelHandlerContext context,
-            GrpcPort.Limits limits,
-            Predicate<String> isUnary) {
+            Http2ConnectionHandler http2, ChannelHandlerContext context, GrpcPort.Limits limits, Calls calls) {
         super(http2.decoder().frameListener());
         this.http2 = http2;
         this.context = context;
         this.limits = limits;
-        this.isUnary = isUnary;
+        this.calls = calls;
     }
 
     /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
-    /// @param isUnary whether a path is that of a method with one request
-    static StreamGuard install(ChannelHandlerContext context, GrpcPort.Limits limits, Predicate<String> isUnary) {
+    static StreamGuard install(ChannelHandlerContext context, GrpcPort.Limits limits, Calls calls) {
         Http2ConnectionHandler http2 = (Http2ConnectionHandler) context.handler();
-        StreamGuard guard = new StreamGuard(http2, context, limits, isUnary);
+        StreamGuard guard = new StreamGuard(http2, context, limits, calls);
         http2.decoder().frameListener(guard);
         http2.connection().addListener(guard.new Endings());
         return guard;
@@ -71,8 +63,9 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             boolean last)
             throws Http2Exception {
         if (!streams.containsKey(id)) {
-            boolean unary = isUnary.test(String.valueOf(headers.path()));
-            if (!enter(unary)) {
+            String path = String.valueOf(headers.path());
+            boolean unary = calls.isUnary(path);
+            if (!enter(calls.mayWait(path))) {
                 throw overBudget(id, unary, limits.callBytes());
             }
             StreamUsage usage = new StreamUsage(
@@ -136,10 +129,10 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         });
     }
 
-    // Streams may stay for ever, so they must leave room for short calls.
-    private boolean enter(boolean unary) {
+    // Streams and locks may stay for ever, so they must leave room for short calls.
+    private boolean enter(boolean mayWait) {
         Budget budget = limits.callBytes();
-        return budget.enter(CALL_BYTES, unary || limits.policy().strict() ? 0 : budget.most() / UNARY_SHARE);
+        return budget.enter(CALL_BYTES, mayWait && !limits.policy().strict() ? GrpcPort.spareForShortCalls(budget) : 0);
     }
 
     private Http2Exception overBudget(int id, boolean unary, Budget budget) {

@@ -253,6 +253,18 @@ class GrpcLimitsTest {
     }
 
     @Test
+    void waitingCallsLeaveRoomForShortOnes() throws Exception {
+        run(LONG, LENIENT, (_, client) -> {
+            int last = 0;
+            for (int call = 0; call < 50; call++) {
+                last = client.open(TestPort.LOCK);
+            }
+            assertEquals("RESOURCE_EXHAUSTED", client.outcome(last));
+            assertEquals("OK", echo(client, 1));
+        });
+    }
+
+    @Test
     void lenientPortAllowsManyCancellationsAndPings() throws Exception {
         run(LONG, LENIENT, (_, client) -> {
             for (int call = 0; call < 500; call++) {

@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 final class TestPort implements AutoCloseable {
     static final Method<BytesValue, BytesValue> STREAM = method("Stream");
     static final Method<BytesValue, BytesValue> ECHO = method("Echo");
+    static final Method<BytesValue, BytesValue> LOCK = method("Lock");
     static final int TIMEOUT_SECONDS = 60;
 
     // Small, so that a burst fills the socket.
@@ -103,6 +104,8 @@ final class TestPort implements AutoCloseable {
                     streams.add(served);
                     return served;
                 });
+        services.single(LOCK, Audience.ANYONE, (_, _) -> new CompletableFuture<>())
+                .declareWaiting(LOCK.name());
         grpc = new GrpcPort(() -> services, limits, (_, _, _) -> new Entrance.Entry.Admitted(_ -> {}));
         connector = new ServerConnector(
                 jetty, identity == null ? null : tls(identity), new HttpConnectionFactory(), new Upgrade(grpc));

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.v3.gateway;
 import com.google.protobuf.Message;
 import io.muster.admission.Allowance;
 import io.muster.admission.Reservation;
+import io.muster.grpc.GrpcPort;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.port.PortCalls;
 import io.muster.keyspace.server.v3.port.RemoteClient;
@@ -71,11 +72,14 @@ final class GatewayCall {
     private void run(String method) {
         Throwable failure = null;
         try (memory;
+                Allowance parsed = port.requestMemory();
                 Reservation place = port.callBytes().reserve()) {
             // Not in the constructor: the first one loads protobuf, which would stall the selector.
             JsonResponses output = new JsonResponses(exchange.response());
-            if (place.grow(CALL_BYTES)) {
-                serve(method, output);
+            V3Method<?, ?> served = port.calls().method(method);
+            boolean mayWait = served != null && PortCalls.mayWait(served);
+            if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)) {
+                serve(method, parsed, output);
             } else {
                 respond(
                         output,
@@ -96,9 +100,9 @@ final class GatewayCall {
         }
     }
 
-    private void serve(String name, JsonResponses output) throws IOException, InterruptedException {
+    private void serve(String name, Allowance parsed, JsonResponses output) throws IOException, InterruptedException {
         PortCalls calls = port.calls();
-        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
+        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes(), parsed);
         switch (calls.method(name)) {
             case null -> respond(output, new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
             case V3Method.Unary<?, ?> unary -> call(calls, unary, input, output);

@@ -38,6 +38,7 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
 
     GatewayStream(Allowance memory) {
         this.memory = memory;
+        memory.leaveSpare();
         steps.add(new Step.NextRequest());
     }
 

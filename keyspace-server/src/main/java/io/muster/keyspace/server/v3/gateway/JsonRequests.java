@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.muster.admission.Allowance;
 import io.muster.grpc.Refusal;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -36,9 +37,17 @@ final class JsonRequests {
 
     private final JsonParser json;
     private final int messageBytes;
+    private final Allowance memory;
+    private long heldBytes;
+
+    private static final class NoRoomException extends IOException {
+        private static final long serialVersionUID = 1L;
+    }
 
     /// @param messageBytes the largest message
-    JsonRequests(byte[] body, int messageBytes) throws IOException {
+    /// @param memory for the objects of the latest message, which can be many times larger than their JSON
+    JsonRequests(byte[] body, int messageBytes, Allowance memory) throws IOException {
+        this.memory = memory;
         this.json = JSON.createParser(body);
         this.messageBytes = messageBytes;
     }
@@ -46,6 +55,8 @@ final class JsonRequests {
     /// The next message; null at the end of the body.
     @SuppressWarnings("unchecked") // a builder builds the type of its message
     <Q extends Message> @Nullable Result<Q> next(Q type) {
+        memory.shrink(heldBytes);
+        heldBytes = 0;
         try {
             if (json.nextToken() == null) {
                 return null;
@@ -57,6 +68,8 @@ final class JsonRequests {
                 return new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, text).result();
             }
             return Result.of(message);
+        } catch (NoRoomException _) {
+            return new V3Error(V3Error.Code.UNAVAILABLE, memory.refusal()).result();
         } catch (JsonEOFException _) {
             return invalid("unexpected EOF");
         } catch (JsonProcessingException e) {
@@ -86,6 +99,7 @@ final class JsonRequests {
             } else if (json.hasToken(JsonToken.START_ARRAY)) {
                 message.clearField(field);
                 while (json.nextToken() != JsonToken.END_ARRAY) {
+                    countObject();
                     message.addRepeatedField(field, value(message, field, depth));
                 }
             } else {
@@ -93,6 +107,13 @@ final class JsonRequests {
             }
         }
         return message.build();
+    }
+
+    private void countObject() throws NoRoomException {
+        if (!memory.grow(Allowance.OBJECT_BYTES)) {
+            throw new NoRoomException();
+        }
+        heldBytes += Allowance.OBJECT_BYTES;
     }
 
     private static @Nullable FieldDescriptor field(Message.Builder message, String name) {
@@ -106,7 +127,12 @@ final class JsonRequests {
 
     private Object value(Message.Builder parent, FieldDescriptor field, int depth) throws IOException {
         return switch (field.getJavaType()) {
-            case MESSAGE -> object(parent.newBuilderForField(field), depth + 1);
+            case MESSAGE -> {
+                if (!field.isRepeated()) {
+                    countObject();
+                }
+                yield object(parent.newBuilderForField(field), depth + 1);
+            }
             case STRING -> text(field);
             case BYTE_STRING -> json.hasToken(JsonToken.START_ARRAY) ? byteArray(field) : base64(text(field));
             case LONG -> integer(field);

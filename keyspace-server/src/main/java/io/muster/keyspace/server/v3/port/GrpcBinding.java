@@ -63,6 +63,9 @@ final class GrpcBinding {
     private static <Q extends Message, A extends Message> void offer(
             V3Method<Q, A> offered, PortCalls calls, Services services) {
         Method<Q, A> method = new Method<>(offered.name(), offered.request(), offered.response());
+        if (PortCalls.mayWait(offered)) {
+            services.declareWaiting(offered.name());
+        }
         switch (offered) {
             case V3Method.Unary<Q, A> unary ->
                 services.single(

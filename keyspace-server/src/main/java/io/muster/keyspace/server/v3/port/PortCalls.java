@@ -46,6 +46,13 @@ public final class PortCalls {
                 || method.name().equals("etcdserverpb.Lease/LeaseKeepAlive");
     }
 
+    /// Whether a call may stay open for any time.
+    public static boolean mayWait(V3Method<?, ?> method) {
+        return method instanceof V3Method.Streaming
+                || method.name().equals("v3lockpb.Lock/Lock")
+                || method.name().equals("v3electionpb.Election/Campaign");
+    }
+
     public @Nullable V3Method<?, ?> method(String name) {
         return methods.get(name);
     }

@@ -22,12 +22,15 @@ import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.muster.grpc.v3.CompactionRequest;
+import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.KVGrpc;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.RequestOp;
+import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.WatchGrpc;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
@@ -37,7 +40,10 @@ import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.TlsRules;
 import io.muster.keyspace.server.v3.port.ScriptedPort.Call;
 import io.muster.keyspace.server.v3.port.ScriptedPort.Served;
+import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -178,6 +184,49 @@ class V3PortTest {
                 .complete(Objects.requireNonNull(hog.client().memory().grow(1 << 20))
                         .result());
         assertTrue(failure(huge).matches("RESOURCE_EXHAUSTED .*request fewer keys.*"), failure(huge));
+    }
+
+    @Test
+    void streamsLeaveResponseMemoryToUnaryCalls() throws Exception {
+        ManagedChannel channel = channel(port);
+        var _ = watch(channel);
+        ResponseMemory stream = port.nextStream().client().memory();
+        assertNull(stream.grow(Runtime.getRuntime().maxMemory() / 8));
+        for (int step = 0; step < 1 << 20 && stream.grow(1 << 20) == null; step++) {
+            // until the stream has all that it can get
+        }
+
+        Future<RangeResponse> large = kv(channel).range(RANGE);
+        port.nextCall().respond(range(3));
+        assertEquals(range(3), get(large));
+    }
+
+    @Test
+    void requestsCountWithTheirParsedSizeAndLoseUnknownFields() throws Exception {
+        try (ScriptedPort small = new ScriptedPort(null, "--max-body-bytes=4000000")) {
+            KVGrpc.KVFutureStub kv = kv(channel(small));
+            TxnRequest.Builder nested =
+                    TxnRequest.newBuilder().addAllCompare(Collections.nCopies(50_000, Compare.getDefaultInstance()));
+            String refusal = failure(kv.txn(TxnRequest.newBuilder()
+                    .addSuccess(RequestOp.newBuilder().setRequestTxn(nested))
+                    .build()));
+            assertTrue(refusal.matches("RESOURCE_EXHAUSTED .*--max-body-bytes.*"), refusal);
+
+            var _ = kv.range(RangeRequest.parseFrom(new byte[] {(byte) 0xf8, 1, 1}));
+            Call call = small.nextCall();
+            assertEquals(RANGE, call.request());
+            call.respond(EMPTY);
+
+            HttpURLConnection json =
+                    (HttpURLConnection) small.uri("/v3/kv/txn").toURL().openConnection();
+            json.setDoOutput(true);
+            json.setReadTimeout(TIMEOUT_SECONDS * 1000);
+            json.getOutputStream()
+                    .write(("{\"compare\":[" + "{},".repeat(50_000) + "{}]}").getBytes(StandardCharsets.UTF_8));
+            assertEquals(503, json.getResponseCode());
+            json.disconnect();
+            small.awaitEmptyBudgets();
+        }
     }
 
     @Test

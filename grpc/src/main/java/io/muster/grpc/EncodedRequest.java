@@ -1,0 +1,96 @@
+package io.muster.grpc;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.WireFormat;
+import io.grpc.KnownLength;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import io.muster.admission.Allowance;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A request that is not parsed yet. Two bytes can become an object, so it first needs room for its parsed size.
+final class EncodedRequest<Q extends MessageLite> {
+    // The limit of protobuf's parser.
+    private static final int DEPTH_MAX = 100;
+
+    private final Message type;
+    private final byte[] bytes;
+    private final long objects;
+
+    private EncodedRequest(Message type, byte[] bytes) throws IOException {
+        this.type = type;
+        this.bytes = bytes;
+        this.objects = countObjects(CodedInputStream.newInstance(bytes), type.getDescriptorForType(), 0);
+    }
+
+    /// Reads a malformed request as empty. gRPC would log a stack trace for each.
+    record Reader<Q extends MessageLite>(Q type) implements MethodDescriptor.Marshaller<Optional<EncodedRequest<Q>>> {
+        @Override
+        public InputStream stream(Optional<EncodedRequest<Q>> request) {
+            return new ByteArrayInputStream(request.orElseThrow().bytes);
+        }
+
+        @Override
+        public Optional<EncodedRequest<Q>> parse(InputStream stream) {
+            try {
+                byte[] bytes =
+                        stream instanceof KnownLength ? stream.readNBytes(stream.available()) : stream.readAllBytes();
+                return Optional.of(new EncodedRequest<>((Message) type, bytes));
+            } catch (IOException | StatusRuntimeException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /// About how much heap the parsed request takes.
+    long heapBytes() {
+        return bytes.length + objects * Allowance.OBJECT_BYTES;
+    }
+
+    /// The request without unknown fields, which nobody reads; null if it is malformed.
+    @SuppressWarnings("unchecked") // the type is a Q
+    @Nullable
+    Q parse() {
+        try {
+            return (Q) DiscardUnknownFieldsParser.wrap(type.getParserForType()).parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            return null;
+        }
+    }
+
+    /// Counts the nested messages and the elements of lists.
+    private static long countObjects(CodedInputStream in, Descriptor type, int depth) throws IOException {
+        if (depth > DEPTH_MAX) {
+            throw new IOException("too many levels of messages");
+        }
+        long count = 0;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            boolean delimited = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            if (field != null && delimited && field.getType() == FieldDescriptor.Type.MESSAGE) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                count += 1 + countObjects(in, field.getMessageType(), depth + 1);
+                in.popLimit(outer);
+            } else if (field != null && delimited && field.isPackable()) {
+                int length = in.readRawVarint32();
+                in.skipRawBytes(length);
+                count += length;
+            } else if (in.skipField(tag)) {
+                count += field != null && field.isRepeated() ? 1 : 0;
+            } else {
+                throw new IOException("the end of a group that has not begun");
+            }
+        }
+        return count;
+    }
+}
