@@ -9,9 +9,6 @@ public final class Allowance implements AutoCloseable {
     /// A call that holds more is large. A single v3 value of the default maximum size is not.
     public static final int LARGE_BYTES = 2 << 20;
 
-    /// About how much heap a nested message or a list element of a request takes, besides its encoded size.
-    public static final int OBJECT_BYTES = 96;
-
     // Less than half, because a budget that is half full ends the streams that are not read.
     private static final int SPARE_SHARE = 4;
 

@@ -11,7 +11,6 @@ import com.google.protobuf.WireFormat;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
-import io.muster.admission.Allowance;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class EncodedRequest<Q extends MessageLite> {
     // The limit of protobuf's parser.
     private static final int DEPTH_MAX = 100;
+
+    // The heap that a nested message or a list element takes, besides its encoded size.
+    private static final int OBJECT_BYTES = 96;
 
     private final Message type;
     private final byte[] bytes;
@@ -54,7 +56,7 @@ final class EncodedRequest<Q extends MessageLite> {
 
     /// About how much heap the parsed request takes.
     long heapBytes() {
-        return bytes.length + objects * Allowance.OBJECT_BYTES;
+        return bytes.length + objects * OBJECT_BYTES;
     }
 
     /// The request without unknown fields, which nobody reads; null if it is malformed.

@@ -72,14 +72,13 @@ final class GatewayCall {
     private void run(String method) {
         Throwable failure = null;
         try (memory;
-                Allowance parsed = port.requestMemory();
                 Reservation place = port.callBytes().reserve()) {
             // Not in the constructor: the first one loads protobuf, which would stall the selector.
             JsonResponses output = new JsonResponses(exchange.response());
             V3Method<?, ?> served = port.calls().method(method);
             boolean mayWait = served != null && PortCalls.mayWait(served);
             if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)) {
-                serve(method, parsed, output);
+                serve(method, output);
             } else {
                 respond(
                         output,
@@ -100,9 +99,9 @@ final class GatewayCall {
         }
     }
 
-    private void serve(String name, Allowance parsed, JsonResponses output) throws IOException, InterruptedException {
+    private void serve(String name, JsonResponses output) throws IOException, InterruptedException {
         PortCalls calls = port.calls();
-        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes(), parsed);
+        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
         switch (calls.method(name)) {
             case null -> respond(output, new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
             case V3Method.Unary<?, ?> unary -> call(calls, unary, input, output);

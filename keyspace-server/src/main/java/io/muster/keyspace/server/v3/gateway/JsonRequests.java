@@ -11,7 +11,6 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import io.muster.admission.Allowance;
 import io.muster.grpc.Refusal;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -37,17 +36,9 @@ final class JsonRequests {
 
     private final JsonParser json;
     private final int messageBytes;
-    private final Allowance memory;
-    private long heldBytes;
-
-    private static final class NoRoomException extends IOException {
-        private static final long serialVersionUID = 1L;
-    }
 
     /// @param messageBytes the largest message
-    /// @param memory for the objects of the latest message, which can be many times larger than their JSON
-    JsonRequests(byte[] body, int messageBytes, Allowance memory) throws IOException {
-        this.memory = memory;
+    JsonRequests(byte[] body, int messageBytes) throws IOException {
         this.json = JSON.createParser(body);
         this.messageBytes = messageBytes;
     }
@@ -55,8 +46,6 @@ final class JsonRequests {
     /// The next message; null at the end of the body.
     @SuppressWarnings("unchecked") // a builder builds the type of its message
     <Q extends Message> @Nullable Result<Q> next(Q type) {
-        memory.shrink(heldBytes);
-        heldBytes = 0;
         try {
             if (json.nextToken() == null) {
                 return null;
@@ -68,8 +57,6 @@ final class JsonRequests {
                 return new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, text).result();
             }
             return Result.of(message);
-        } catch (NoRoomException _) {
-            return new V3Error(V3Error.Code.UNAVAILABLE, memory.refusal()).result();
         } catch (JsonEOFException _) {
             return invalid("unexpected EOF");
         } catch (JsonProcessingException e) {
@@ -99,7 +86,6 @@ final class JsonRequests {
             } else if (json.hasToken(JsonToken.START_ARRAY)) {
                 message.clearField(field);
                 while (json.nextToken() != JsonToken.END_ARRAY) {
-                    countObject();
                     message.addRepeatedField(field, value(message, field, depth));
                 }
             } else {
@@ -107,13 +93,6 @@ final class JsonRequests {
             }
         }
         return message.build();
-    }
-
-    private void countObject() throws NoRoomException {
-        if (!memory.grow(Allowance.OBJECT_BYTES)) {
-            throw new NoRoomException();
-        }
-        heldBytes += Allowance.OBJECT_BYTES;
     }
 
     private static @Nullable FieldDescriptor field(Message.Builder message, String name) {
@@ -127,12 +106,7 @@ final class JsonRequests {
 
     private Object value(Message.Builder parent, FieldDescriptor field, int depth) throws IOException {
         return switch (field.getJavaType()) {
-            case MESSAGE -> {
-                if (!field.isRepeated()) {
-                    countObject();
-                }
-                yield object(parent.newBuilderForField(field), depth + 1);
-            }
+            case MESSAGE -> object(parent.newBuilderForField(field), depth + 1);
             case STRING -> text(field);
             case BYTE_STRING -> json.hasToken(JsonToken.START_ARRAY) ? byteArray(field) : base64(text(field));
             case LONG -> integer(field);

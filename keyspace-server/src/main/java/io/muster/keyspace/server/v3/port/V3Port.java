@@ -67,11 +67,6 @@ public final class V3Port implements Http2Service, AutoCloseable {
         return callBytes;
     }
 
-    /// An empty allowance for the parsed requests of one call.
-    public Allowance requestMemory() {
-        return new Allowance(usage.v3BodyBytes);
-    }
-
     /// An empty allowance for the responses of one call.
     public Allowance responseMemory() {
         return new Allowance(usage.responseBytes, largeResponseBytes);
