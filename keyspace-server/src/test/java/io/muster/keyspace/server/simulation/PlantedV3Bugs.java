@@ -20,7 +20,7 @@ final class PlantedV3Bugs {
                         "v3-local-reads",
                         "Linearizable ranges do not ask the leader.",
                         Mutation.before("server.v3.call.V3Context", "read", code -> code.iconst_0()
-                                .istore(1))),
+                                .istore(2))),
                 bug(
                         "v3-early-reads",
                         "Linearizable ranges do not wait until the store has applied the committed entries.",
