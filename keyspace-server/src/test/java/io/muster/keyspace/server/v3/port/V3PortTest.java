@@ -222,7 +222,7 @@ class V3PortTest {
             json.setDoOutput(true);
             json.setReadTimeout(TIMEOUT_SECONDS * 1000);
             json.getOutputStream()
-                    .write(("{\"compare\":[" + "{},".repeat(50_000) + "{}]}").getBytes(StandardCharsets.UTF_8));
+                    .write(("{\"compare\":[" + "{},".repeat(200_000) + "{}]}").getBytes(StandardCharsets.UTF_8));
             assertEquals(503, json.getResponseCode());
             json.disconnect();
             small.awaitEmptyBudgets();
