@@ -61,7 +61,8 @@ final class SnapshotCommands {
             throw e.asError(ExitCode.BAD_ARGUMENTS);
         }
         if (reply.status() == 404) {
-            throw fault(cluster.list(",") + " serves no snapshots, since it is no keyspace-server");
+            throw fault(cluster.list(",")
+                    + " serves no snapshots, since it is no keyspace-server, or has --enable-v2=false and no v3 data");
         }
         if (reply.status() != 200) {
             throw fault(MessageJson.read(reply.body()).orElse("unexpected HTTP status " + reply.status()));

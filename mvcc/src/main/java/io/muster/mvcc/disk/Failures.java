@@ -1,6 +1,7 @@
 package io.muster.mvcc.disk;
 
 import io.muster.mvcc.backend.BackendClosedException;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.File;
 import java.io.IOException;
@@ -71,7 +72,8 @@ final class Failures {
     }
 
     private static UncheckedIOException damaged(Path directory, String reason, Exception cause) {
-        return failure("the v3 store in " + directory + " is damaged (" + reason + "); " + RESTORE, cause);
+        return new DamagedStoreException(
+                "the v3 store in " + directory + " is damaged (" + reason + "); " + RESTORE, cause);
     }
 
     private static UncheckedIOException unusable(Path directory, String reason, String remedy, Exception cause) {

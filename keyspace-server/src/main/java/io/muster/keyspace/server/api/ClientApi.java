@@ -132,7 +132,11 @@ public final class ClientApi implements AutoCloseable {
         Dialect dialect = settings.dialect();
         HttpServerSetup.apply(config);
         Routes routes = new Routes("client", new CatchUpGate(member, v3Roots, authenticator, keys));
-        config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(routes, usage, settings)));
+        config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(
+                routes,
+                usage,
+                settings,
+                () -> v3.settings().enabled() && member.v3InUse().isDone())));
         HttpServerSetup.listen(config, sockets, usage, v3);
         // first, because it has most requests
         new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());

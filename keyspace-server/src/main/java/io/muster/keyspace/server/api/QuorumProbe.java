@@ -7,6 +7,7 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.server.raft.Divergence;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.mvcc.api.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,12 +51,23 @@ record QuorumProbe(MemberView member) {
         return hasLeader()
                 ? member.keyspace()
                         .get(READ)
+                        .thenCompose(outcome ->
+                                isAgreement(outcome) && member.v3InUse().isDone()
+                                        ? V3Read.succeeds(member)
+                                        : CompletableFuture.completedFuture(isAgreement(outcome)))
                         .orTimeout(WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                        .handle((outcome, _) -> outcome != null && isAgreement(outcome))
+                        .exceptionally(_ -> false)
                 : CompletableFuture.completedFuture(false);
     }
 
     private static boolean isAgreement(Outcome outcome) {
         return !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL);
+    }
+
+    /// The v3 store applies entries by itself, and may be stuck while v2 is not. Not loaded without v3 data.
+    private static final class V3Read {
+        static CompletableFuture<Boolean> succeeds(MemberView member) {
+            return member.v3().linearize().thenApply(result -> result instanceof Result.Ok);
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.Redirect;
 import io.muster.keyspace.server.web.RequestPath;
 import io.muster.keyspace.server.web.Routes;
+import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -15,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class RequestDispatcher extends EntryHandler {
 
     private final ClientSettings settings;
+    private final BooleanSupplier hasV3Data;
 
-    RequestDispatcher(Routes routes, PortUsage usage, ClientSettings settings) {
+    RequestDispatcher(Routes routes, PortUsage usage, ClientSettings settings, BooleanSupplier hasV3Data) {
         super(routes, usage, settings.hosts(), settings.corsOrigins());
         this.settings = settings;
+        this.hasV3Data = hasV3Data;
     }
 
     @Override
@@ -33,7 +36,8 @@ final class RequestDispatcher extends EntryHandler {
             Redirect.toClean(path, request, response, callback);
             return null;
         }
-        if (settings.closes(path.decoded())) {
+        // A snapshot is also the only backup of v3 data.
+        if (settings.closes(path.decoded()) && !(path.decoded().equals(SnapshotApi.PATH) && hasV3Data.getAsBoolean())) {
             PlainText.send(404, "404 page not found\n", response, callback);
             return null;
         }

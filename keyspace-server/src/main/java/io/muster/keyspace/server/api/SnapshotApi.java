@@ -16,11 +16,14 @@ import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 
 /// `GET /v2/snapshot`, an API of Muster alone. It returns the whole keyspace with users, roles and indices as
 /// one [SnapshotFile]. The file contains every write acknowledged before the request. With access control,
 /// only root may read it. With `?v3=false`, it omits the v3 store.
 final class SnapshotApi {
+    static final String PATH = "/v2/snapshot";
+
     /// A read whose only purpose is the index that a majority confirms.
     private static final Read BARRIER = new Read(Key.ROOT, false, false, Read.Consistency.LINEARIZABLE);
 
@@ -33,7 +36,7 @@ final class SnapshotApi {
     }
 
     void addTo(Routes routes) {
-        routes.serve("/v2/snapshot", "GET", Audience.ADMIN, this::snapshot);
+        routes.serve(PATH, "GET", Audience.ADMIN, this::snapshot);
     }
 
     private void snapshot(Context context) {
@@ -82,9 +85,16 @@ final class SnapshotApi {
         }
     }
 
-    // Once bytes have been sent, the response can only be cut off; the checksum is then missing.
+    // Once bytes have been sent, only a broken connection tells the client that the file is incomplete.
     private static void refuse(Throwable fault, Context context) {
         Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+        if (context.res().isCommitted()) {
+            ServletContextRequest.getServletContextRequest(context.req())
+                    .getConnectionMetaData()
+                    .getConnection()
+                    .getEndPoint()
+                    .close();
+        }
         if (!(cause instanceof NotAgreed) || context.res().isCommitted()) {
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
         }

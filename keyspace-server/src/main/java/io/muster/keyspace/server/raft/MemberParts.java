@@ -226,6 +226,7 @@ final class MemberParts {
 
     DiskReport disk() {
         Failure refusal = space.refusal();
+        refusal = refusal == null ? v3.obstacle() : refusal;
         return new DiskReport(
                 engine.slowDisk(), storage.freeSpace().bytes(), refusal == null ? memory.refusal() : refusal);
     }

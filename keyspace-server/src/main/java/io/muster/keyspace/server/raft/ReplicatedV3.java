@@ -14,6 +14,7 @@ import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.DiskFullException;
 import java.time.Duration;
 import java.time.Instant;
@@ -77,6 +78,11 @@ final class ReplicatedV3 implements V3Log {
     @Override
     public MvccView view() {
         return applier.data().view();
+    }
+
+    @Override
+    public void halt(DamagedStoreException damage) {
+        setup.engine().halt(damage);
     }
 
     @Override

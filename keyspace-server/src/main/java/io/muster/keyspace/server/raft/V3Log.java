@@ -6,6 +6,7 @@ import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
+import io.muster.mvcc.backend.DamagedStoreException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,9 @@ public interface V3Log {
     /// Close it soon. Reading it may wait for the disk, and throws `IllegalStateException` once the store is replaced
     /// or the member has stopped.
     MvccView view();
+
+    /// Stops the member, after a read has found its store damaged. Clients then turn to other members.
+    void halt(DamagedStoreException damage);
 
     void subscribe(Listener listener);
 

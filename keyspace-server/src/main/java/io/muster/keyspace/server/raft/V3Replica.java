@@ -1,6 +1,8 @@
 package io.muster.keyspace.server.raft;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.Storage;
@@ -98,6 +100,14 @@ final class V3Replica {
         applier().apply(entry, results, replaying);
         // Before the entry is applied, because v2's admin routes must wait for it if it enables auth.
         setup.inUse.complete(null);
+    }
+
+    /// Why the store cannot apply entries, as the response to a write; null when it can. For any thread.
+    @Nullable
+    Failure obstacle() {
+        V3Applier used = applier;
+        String cause = used == null ? null : used.obstacle();
+        return cause == null ? null : new Failure(ErrorCode.RAFT_INTERNAL, cause, 0);
     }
 
     boolean isBacklogged() {

@@ -108,7 +108,12 @@ class HistoriesTest {
 
         cluster.startMember(1);
 
-        awaitStop(1);
+        // It notices either the others' history ID or, if both logs begin in the same term, a different entry.
+        eventually("the member to stop", () -> !cluster.halts().isEmpty());
+        assertEquals(1, cluster.halts().size(), cluster.halts()::toString);
+        assertTrue(cluster.halts().getFirst().contains("belongs to another history"), cluster.halts()::toString);
+        assertFalse(cluster.reachable().contains(1L));
+        cluster.forgetHalts();
         assertEquals("first", recovered(1, "/a"));
     }
 

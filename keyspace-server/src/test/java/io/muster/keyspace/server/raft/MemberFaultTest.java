@@ -135,6 +135,8 @@ class MemberFaultTest {
                     cluster.stop(id);
                     cluster.startMember(id);
                     eventually("it to follow", () -> cluster.member(id).status().leaderId() == leader);
+                    // A member that stopped before it had the first entries votes only after a write of its own.
+                    assertInstanceOf(Event.class, cluster.set(id, "/a", "1"));
                 }
             }
             cluster.isolate(leader);

@@ -118,6 +118,7 @@ class V3FaultsTest {
                 var write = member.v3().propose(put("a", "1"));
                 return write.isDone() && error(write).text().startsWith(V3Error.NO_SPACE.text() + ": ");
             });
+            assertFalse(member.disk().trouble().isEmpty(), "health checks report it");
             assertInstanceOf(Event.class, cluster.set(1, "/v2", "continues"));
             String large = "x".repeat(1 << 20);
             eventually("back-pressure", () -> {

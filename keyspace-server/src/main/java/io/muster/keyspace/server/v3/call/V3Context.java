@@ -17,6 +17,7 @@ import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.backend.BackendClosedException;
+import io.muster.mvcc.backend.DamagedStoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -116,6 +117,9 @@ public record V3Context(
                             try (MvccView view = log.view()) {
                                 V3Error denied = check(identity, Requires.USER);
                                 return denied == null ? query.apply(view) : denied.<A>result();
+                            } catch (DamagedStoreException e) {
+                                log.halt(e);
+                                return V3Error.STOPPED.result();
                             } catch (BackendClosedException e) {
                                 return STORE_CLOSED.result();
                             }

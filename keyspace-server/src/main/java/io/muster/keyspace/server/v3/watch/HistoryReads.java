@@ -6,6 +6,7 @@ import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.DamagedStoreException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,6 +78,9 @@ final class HistoryReads {
         for (int attempt = 1; ; attempt++) {
             try (MvccView view = context.log().view()) {
                 return read(view, watch, from, fromChange);
+            } catch (DamagedStoreException e) {
+                context.log().halt(e);
+                return () -> watch.session.fail(UNREADABLE);
             } catch (RuntimeException e) {
                 if (attempt == ATTEMPTS) {
                     LOG.warn("cannot read the v3 history from revision {} for a watch", from, e);

@@ -9,6 +9,7 @@ import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.MemoryBackend;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,6 +71,11 @@ public final class ManualLog implements V3Log {
         }
         views++;
         return store.view();
+    }
+
+    @Override
+    public void halt(DamagedStoreException damage) {
+        throw damage;
     }
 
     @Override
