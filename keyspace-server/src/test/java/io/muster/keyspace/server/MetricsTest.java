@@ -179,19 +179,19 @@ class MetricsTest {
         for (int i = 0; i < 20; i++) {
             put("/a");
         }
-        // The member's own proposal must not fall between two readings.
-        Eventually.await(
-                "the member to publish itself", () -> get("/v2/members").contains(URL + port));
         get("/v2/keys/a?quorum=true");
 
         assertEquals(1, value("etcd_server_has_leader"));
         assertEquals(1, value("etcd_server_is_leader"));
         assertEquals(1, value("etcd_server_leader_changes_seen_total"));
         assertEquals(1, value("etcd_server_id{server_id=\"" + server.self().hexId() + "\"}"));
-        assertEquals(0, value("etcd_server_proposals_pending"));
         assertEquals(0, value("etcd_server_proposals_failed_total"));
-        assertEquals((double) server.status().index(), value("etcd_server_proposals_applied_total"));
-        assertEquals((double) server.status().index(), value("etcd_server_proposals_committed_total"));
+        // After its start, the member proposes entries of its own.
+        Eventually.polling("the member to be idle", Duration.ofMillis(50)).untilAsserted(() -> {
+            assertEquals(0, value("etcd_server_proposals_pending"));
+            assertEquals((double) server.status().index(), value("etcd_server_proposals_applied_total"));
+            assertEquals((double) server.status().index(), value("etcd_server_proposals_committed_total"));
+        });
         assertTrue(value("etcd_disk_wal_fsync_duration_seconds_count") >= 20);
         assertEquals(20, value("etcd_http_successful_duration_seconds_count{method=\"PUT\"}"));
         assertEquals(1, value("etcd_http_received_total{method=\"QGET\"}"));

@@ -5,6 +5,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import java.util.concurrent.CompletableFuture;
@@ -16,12 +17,27 @@ record AdminChange(MemberView member, Exchange exchange) {
     private static final Failure DENIED = new Failure(ErrorCode.UNAUTHORIZED, "Insufficient credentials", 0);
 
     CompletableFuture<CommandOutcome> propose(Supplier<CompletableFuture<CommandOutcome>> change) {
-        return member.onceCaughtUp(() -> new V3Roots(member).linearize().thenCompose(current -> {
+        return member.onceCaughtUp(() -> linearize().thenCompose(current -> {
             if (!current) {
                 return CompletableFuture.completedFuture(V3Roots.NO_QUORUM);
             }
             return exchange.isDenied() ? CompletableFuture.completedFuture(DENIED) : change.get();
         }));
+    }
+
+    // Another member may just have enabled v3 auth, before this one has seen any v3 entry.
+    private CompletableFuture<Boolean> linearize() {
+        V3Roots v3 = new V3Roots(member);
+        if (member.access().enabled()
+                || member.v3InUse().isDone()
+                || member.cluster().version() < V3Log.CLUSTER_VERSION) {
+            return v3.linearize();
+        }
+        return member.keyspace()
+                .get(MemberView.BARRIER)
+                .thenCompose(outcome -> outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL
+                        ? CompletableFuture.completedFuture(false)
+                        : v3.linearize());
     }
 
     /// Responds to a change that has failed.

@@ -162,6 +162,10 @@ final class EngineNode {
         node.installSnapshot(snapshot);
     }
 
+    boolean isTerminated() {
+        return node.getStatus() == RaftNodeStatus.TERMINATED;
+    }
+
     /// The place of the entry that is being applied, or was applied last.
     SnapshotMeta metaAt(long index) {
         RaftGroupMembersView group =

@@ -155,6 +155,10 @@ final class SnapshotReceiver {
     }
 
     private void install(Snapshot snapshot, Runnable swap) {
+        if (node.isTerminated()) {
+            // The snapshot is on disk, and the next start loads it.
+            return;
+        }
         SnapshotMeta meta = snapshot.meta();
         dropUncommitted();
         store.replaced(meta);
