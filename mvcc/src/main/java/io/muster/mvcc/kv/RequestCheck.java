@@ -50,6 +50,14 @@ public final class RequestCheck {
         if (error != null) {
             return error;
         }
+        // Nesting allows 100,000 scans of all keys in one request, which would occupy every member for hours.
+        long maxScans = 2L * maxTxnOps;
+        if (scans(request) > maxScans) {
+            return new V3Error(
+                    V3Error.Code.INVALID_ARGUMENT,
+                    V3Error.TOO_MANY_OPS.text() + ": more than " + maxScans
+                            + " have a range_end; split the request, or raise --max-txn-ops");
+        }
         return WriteSet.of(request.getSuccessList()) == null || WriteSet.of(request.getFailureList()) == null
                 ? V3Error.DUPLICATE_KEY
                 : null;
@@ -58,6 +66,28 @@ public final class RequestCheck {
     /// Whether no branch, nested or not, has a put or a delete.
     public static boolean isReadOnly(TxnRequest request) {
         return isReadOnly(request.getSuccessList()) && isReadOnly(request.getFailureList());
+    }
+
+    /// The most comparisons and operations with a `range_end` that can run.
+    private static long scans(TxnRequest request) {
+        long compares = 0;
+        for (Compare compare : request.getCompareList()) {
+            compares += compare.getRangeEnd().isEmpty() ? 0 : 1;
+        }
+        return compares + Math.max(scans(request.getSuccessList()), scans(request.getFailureList()));
+    }
+
+    private static long scans(List<RequestOp> ops) {
+        long count = 0;
+        for (RequestOp op : ops) {
+            if (op.hasRequestTxn()) {
+                count += scans(op.getRequestTxn());
+            } else if (!op.getRequestRange().getRangeEnd().isEmpty()
+                    || !op.getRequestDeleteRange().getRangeEnd().isEmpty()) {
+                count++;
+            }
+        }
+        return count;
     }
 
     private static boolean isReadOnly(List<RequestOp> ops) {

@@ -67,6 +67,17 @@ class RequestCheckTest {
     }
 
     @Test
+    void nestingDoesNotMultiplyTheScansOfATransaction() {
+        TxnRequest.Builder five =
+                txn(range("a", "z"), range("a", "z"), range("a", "z"), range("a", "z"), delete("a", "z"));
+        TxnRequest.Builder request = txn(five, five, five, five).addAllFailure(ops(five, five, five, five));
+        assertNull(RequestCheck.check(request.build(), 10));
+
+        request.addCompare(Compare.newBuilder().setKey(bytes("a")).setRangeEnd(bytes("z")));
+        assertTrue(String.valueOf(RequestCheck.check(request.build(), 10)).contains("more than 20 have a range_end"));
+    }
+
+    @Test
     void deepestTransactionCanBeParsedFromTheLog() throws InvalidProtocolBufferException {
         TxnRequest.Builder request = txn(put("a", ""));
         for (int depth = 1; depth < RequestCheck.MAX_TXN_DEPTH; depth++) {
