@@ -26,6 +26,9 @@ final class LiveEvents {
 
     private static final int RECENT_BYTES = 1 << 20;
 
+    /// Events times the distinct ranges that contain them. Beyond it, watches read them from the store, one by one.
+    private static final int MAX_MATCHES = 1 << 20;
+
     private final V3Context context;
     private final GapScan gaps;
     private final RangeIndex<V3Watch> index;
@@ -37,6 +40,11 @@ final class LiveEvents {
 
     private long recentBytes;
     private long revision;
+
+    /// The number of matches that are not delivered yet, and the revision before their first one.
+    private long matchCount;
+
+    private long matchedAfter;
 
     LiveEvents(V3Context context, GapScan gaps) {
         this.gaps = gaps;
@@ -73,12 +81,15 @@ final class LiveEvents {
                 bytes = 0;
                 skipTo(next.number() - 1);
             }
-            for (Event event : next.events()) {
-                index.visit(event.getKv().getKey(), group -> matches.computeIfAbsent(group, _ -> new ArrayList<>())
-                        .add(event));
+            if (match(next, matches)) {
+                revision = next.number();
+                bytes += remember(next);
+            } else {
+                matches.clear();
+                bytes = 0;
+                revision = matchedAfter;
+                skipTo(next.number());
             }
-            revision = next.number();
-            bytes += remember(next);
         }
         deliver(matches);
         skipTo(batch.upTo());
@@ -119,6 +130,24 @@ final class LiveEvents {
             }
         }
         return new EventPage(found.reversed(), Math.max(from, revision + 1), 0);
+    }
+
+    /// False if there are too many matches.
+    private boolean match(Revision next, Map<Group<V3Watch>, List<Event>> matches) {
+        if (matches.isEmpty()) {
+            matchCount = 0;
+            matchedAfter = revision;
+        }
+        for (Event event : next.events()) {
+            index.visit(event.getKv().getKey(), group -> {
+                matches.computeIfAbsent(group, _ -> new ArrayList<>()).add(event);
+                matchCount++;
+            });
+            if (matchCount > MAX_MATCHES) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private long remember(Revision next) {

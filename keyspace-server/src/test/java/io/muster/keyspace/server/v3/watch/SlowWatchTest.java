@@ -102,6 +102,33 @@ class SlowWatchTest {
     }
 
     @Test
+    void revisionThatMatchesTooManyRangesComesFromTheStore() {
+        for (int i = 0; i < 1000; i++) {
+            client.put("k" + i, "");
+        }
+        watching.create(range("j", "l")).skip();
+        Watching many = new Watching(client);
+        for (int i = 0; i < 1100; i++) {
+            many.create(range("a" + i, "l"));
+        }
+        many.stream.setReady(false);
+        // With this backlog, the puts are not delivered yet when the deletion is matched.
+        member.loopPaused = true;
+        for (int i = 0; i < 20; i++) {
+            client.put("j", "");
+        }
+        member.delete("k", "l");
+        member.loopPaused = false;
+        member.run();
+
+        List<Long> received = revisions(watching.stream.drain());
+        assertEquals(between(1002, 1022), received.stream().distinct().toList());
+        assertEquals(1020, received.size());
+        assertEquals(1100, member.metric("slow_watcher"));
+        assertEquals(0, member.metric("pending_events"));
+    }
+
+    @Test
     void laggingWatchesTakeTurns() {
         put(30, LARGE);
         member.readersPaused = true;
