@@ -8,6 +8,7 @@ import io.muster.grpc.v3.LeaderResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.WatchCreateRequest;
+import io.muster.keyspace.server.tls.Digests;
 import io.muster.keyspace.server.v3.call.V3Call;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Requests;
@@ -19,6 +20,7 @@ import io.muster.mvcc.api.V3Error;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,10 +35,31 @@ final class ElectionObserver implements V3Requests<LeaderRequest> {
     private final EventWaits waits;
     private boolean started;
 
-    /// Empty while there is no leader.
-    private ByteString leader = ByteString.EMPTY;
+    /// Completes after the first read. Until then the request counts against its budget, and then its watch does.
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
 
-    private KeyValue lastSent = KeyValue.getDefaultInstance();
+    /// Null while there is no leader.
+    private @Nullable KeyId leader;
+
+    private @Nullable KeyId lastSent;
+    private long lastSentRevision;
+
+    /// Identifies a key in little memory, because no budget covers what an observer keeps.
+    private record KeyId(int size, ByteString keyOrDigest) {
+        private static final int SHORT_BYTES = 256;
+
+        static KeyId of(ByteString key) {
+            return new KeyId(
+                    key.size(),
+                    key.size() <= SHORT_BYTES
+                            ? key
+                            : ByteString.copyFrom(Digests.sha256().digest(key.toByteArray())));
+        }
+
+        boolean matches(ByteString key) {
+            return key.size() == size && equals(of(key));
+        }
+    }
 
     ElectionObserver(V3Context context, V3WatchService watches, V3Responses<LeaderResponse> responses, V3Call call) {
         this.context = context;
@@ -51,7 +74,7 @@ final class ElectionObserver implements V3Requests<LeaderRequest> {
             started = true;
             observe(QueueKeys.first(request.getName()).build());
         }
-        return CompletableFuture.allOf();
+        return begun;
     }
 
     @Override
@@ -64,6 +87,7 @@ final class ElectionObserver implements V3Requests<LeaderRequest> {
     private void observe(RangeRequest first) {
         var _ = context.read(
                         call.identity(), true, view -> view.range(first, call.identity(), ResponseMemory.UNLIMITED))
+                .whenComplete((_, _) -> begun.complete(null))
                 .thenCompose(read -> read.then(range -> follow(first, range)))
                 .whenComplete((result, fault) -> {
                     if (fault != null) {
@@ -80,7 +104,7 @@ final class ElectionObserver implements V3Requests<LeaderRequest> {
     /// Completes when the leader's key is deleted.
     private CompletableFuture<Result<Boolean>> follow(RangeRequest first, RangeResponse range) {
         long revision = range.getHeader().getRevision();
-        leader = ByteString.EMPTY;
+        leader = null;
         if (range.getKvsCount() > 0) {
             send(range.getKvs(0), revision);
         }
@@ -93,20 +117,21 @@ final class ElectionObserver implements V3Requests<LeaderRequest> {
     }
 
     private boolean endsTerm(Event event) {
-        boolean ofLeader = event.getKv().getKey().equals(leader);
+        boolean ofLeader = leader != null && leader.matches(event.getKv().getKey());
         if (event.getType() == Event.EventType.DELETE) {
             return ofLeader;
         }
-        if (ofLeader || leader.isEmpty()) {
+        if (ofLeader || leader == null) {
             send(event.getKv(), event.getKv().getModRevision());
         }
         return false;
     }
 
     private void send(KeyValue kv, long revision) {
-        leader = kv.getKey();
-        if (!kv.equals(lastSent)) {
-            lastSent = kv;
+        leader = KeyId.of(kv.getKey());
+        if (kv.getModRevision() != lastSentRevision || !leader.equals(lastSent)) {
+            lastSent = leader;
+            lastSentRevision = kv.getModRevision();
             responses.send(LeaderResponse.newBuilder()
                     .setHeader(context.header(revision))
                     .setKv(kv)

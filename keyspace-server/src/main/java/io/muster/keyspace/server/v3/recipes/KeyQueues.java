@@ -71,12 +71,13 @@ public final class KeyQueues {
             ByteString name, long lease, ByteString value, boolean update, V3Error lost, V3Call call) {
         return lease(lease, call)
                 .thenCompose(granted -> granted.then(id -> kv.txn(QueueKeys.enqueue(name, id, value, update), call)))
-                .thenCompose(enqueued -> enqueued.then(response -> new Waiter(name, response, lost, call).start()));
+                .thenCompose(
+                        enqueued -> enqueued.then(response -> new Waiter(name, response, lost, call).start(response)));
     }
 
     private final class Waiter {
         private final ByteString name;
-        private final TxnResponse enqueued;
+        private final long enqueuedAt;
         private final KeyValue own;
         private final V3Error lost;
         private final V3Call call;
@@ -85,14 +86,15 @@ public final class KeyQueues {
 
         Waiter(ByteString name, TxnResponse enqueued, V3Error lost, V3Call call) {
             this.name = name;
-            this.enqueued = enqueued;
+            this.enqueuedAt = enqueued.getHeader().getRevision();
             this.own = found(enqueued, enqueued.getResponsesCount() - 2).getFirst();
             this.lost = lost;
             this.call = call;
             this.waits = new EventWaits(watches, call, null);
         }
 
-        CompletableFuture<Result<Head>> start() {
+        /// The response is not kept, because the key of the head may be large and no budget covers it.
+        CompletableFuture<Result<Head>> start(TxnResponse enqueued) {
             KeyValue head = found(enqueued, enqueued.getResponsesCount() - 1).getFirst();
             if (head.getCreateRevision() != own.getCreateRevision()) {
                 look();
@@ -152,7 +154,6 @@ public final class KeyQueues {
         }
 
         private void succeed(TxnResponse confirmation) {
-            long enqueuedAt = enqueued.getHeader().getRevision();
             outcome.complete(
                     Result.of(new Head(own, enqueuedAt, confirmation.getHeader().getRevision())));
         }

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.v3.recipes;
 import static io.muster.keyspace.server.v3.TestClient.bytes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.grpc.v3.CampaignRequest;
 import io.muster.grpc.v3.CampaignResponse;
@@ -18,6 +19,7 @@ import io.muster.keyspace.server.v3.TestStream;
 import io.muster.keyspace.server.v3.watch.ManualMember;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -115,6 +117,24 @@ class V3ElectionServiceTest {
         observer.setReady(true);
         member.run();
         assertEquals(List.of("two@3", "three@5"), received(observer));
+    }
+
+    @Test
+    void observerFollowsALongKeyWithoutKeepingIt() {
+        String key = "boss/" + "x".repeat(1000);
+        client.put(key + "1", "one");
+        client.put(key + "2", "two");
+        var observer = observe();
+        var sent = new WeakReference<>(observer.drain().getFirst().getKv());
+        for (int i = 0; i < 20 && !sent.refersTo(null); i++) {
+            System.gc();
+        }
+        assertTrue(sent.refersTo(null));
+
+        client.put(key + "2", "waiting");
+        client.put(key + "1", "news");
+        member.delete(key + "1", "");
+        assertEquals(List.of("news@5", "waiting@6"), received(observer));
     }
 
     private TestStream<LeaderRequest, LeaderResponse> observe() {
