@@ -130,13 +130,17 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
         if (ended) {
             return;
         }
+        // A message that cannot be encoded at once stays on the heap.
+        long bytes = limits.policy().strict() || call.isReady()
+                ? message.getSerializedSize()
+                : MessageSize.heapBytes(message);
         if (limits.policy().strict() && waitingBytes > WAITING_BYTES_MAX) {
             abort("more than " + WAITING_BYTES_MAX + " bytes wait for this client; read what arrives, and call again");
-        } else if (!output.grow((long) message.getSerializedSize() + OVERHEAD_BYTES)) {
+        } else if (!output.grow(bytes + OVERHEAD_BYTES)) {
             abort(output.refusal());
         } else {
             waiting.add(message);
-            waitingBytes += message.getSerializedSize();
+            waitingBytes += bytes;
             congested |= !isReady();
             sendIfDrained();
         }

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.v3.gateway;
 
 import com.google.protobuf.Message;
 import io.muster.admission.Allowance;
+import io.muster.grpc.MessageSize;
 import io.muster.keyspace.server.v3.call.V3Requests;
 import io.muster.keyspace.server.v3.call.V3Responses;
 import io.muster.mvcc.api.V3Error;
@@ -80,7 +81,7 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
         if (ended) {
             return;
         }
-        long bytes = (long) message.getSerializedSize() + OVERHEAD_BYTES;
+        long bytes = MessageSize.heapBytes(message) + OVERHEAD_BYTES;
         if (memory.grow(bytes)) {
             unsentBytes += bytes;
             steps.add(new Step.Send(message, bytes));

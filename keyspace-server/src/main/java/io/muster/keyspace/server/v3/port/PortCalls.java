@@ -2,6 +2,7 @@ package io.muster.keyspace.server.v3.port;
 
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.grpc.MessageSize;
 import io.muster.keyspace.server.v3.call.V3Dispatcher;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Requests;
@@ -138,7 +139,11 @@ public final class PortCalls {
         void respond(Result<A> outcome) {
             switch (outcome) {
                 case Result.Ok<A> ok -> {
-                    V3Error noRoom = client.cover(ok.value().getSerializedSize());
+                    // The gateway keeps the objects until its client has read the response.
+                    V3Error noRoom = client.cover(
+                            client.viaGateway()
+                                    ? MessageSize.heapBytes(ok.value())
+                                    : ok.value().getSerializedSize());
                     if (noRoom != null) {
                         fail(noRoom);
                     } else if (!result.isDone()) {
