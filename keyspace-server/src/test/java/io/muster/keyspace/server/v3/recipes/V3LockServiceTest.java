@@ -104,10 +104,10 @@ class V3LockServiceTest {
     void waiterSurvivesACompactedSnapshotAndALostLeader() {
         var _ = lock(client, 10);
         var waiter = lock(client, 11);
-        member.log.hasLeader = false;
         member.log.bySnapshot(() -> {
             revoke(10);
             member.compact(client.put("other", "v"));
+            member.log.hasLeader = false;
         });
         member.run();
         assertFalse(waiter.isDone());
