@@ -208,10 +208,19 @@ public final class Store {
             case Command.Adopt adopted -> adopt(adopted);
             case Command.V3 _ -> done();
             case Command.BumpIndex _ -> bumpIndex();
-            case Command.SetVersions set -> settle(cluster.withSupported(set.supported()));
+            case Command.SetVersions set ->
+                settle(omitsStartedMember(set) ? cluster : cluster.withSupported(set.supported()));
             case Command.SetHistory set ->
                 settle(set.replace() || cluster.historyId() == 0 ? cluster.withHistory(set.id()) : cluster);
         };
+    }
+
+    // A raise to version 3 may omit members that never started, but one of them may have started since the proposal.
+    private boolean omitsStartedMember(Command.SetVersions set) {
+        return set.supported().values().stream().allMatch(version -> version >= 3)
+                && state.members.present().values().stream()
+                        .anyMatch(member -> !member.clientUrls().isEmpty()
+                                && !set.supported().containsKey(member.id()));
     }
 
     private Outcome bumpIndex() {

@@ -3,6 +3,7 @@ package io.muster.keyspace.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.Command;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import java.io.ByteArrayOutputStream;
@@ -35,6 +36,18 @@ class ClusterRecordTest {
         Store restored = new Store(10);
         restored.restore(SnapshotCodec.decode(snapshot()));
         assertEquals(store.cluster(), restored.cluster());
+    }
+
+    @Test
+    void raiseToVersion3CannotOmitAStartedMember() {
+        var started = new MemberInfo(2, "b", List.of("http://b:2380"), List.of("http://b:2379"));
+        store.apply(new Entry(Instant.EPOCH, List.of(new Command.PublishMember(started))));
+
+        report(Map.of(1L, 3));
+        assertEquals(1, store.cluster().version());
+
+        report(Map.of(1L, 3, 2L, 3));
+        assertEquals(3, store.cluster().version());
     }
 
     private void report(Map<Long, Integer> supported) {

@@ -82,11 +82,17 @@ final class SimulatedHistory {
     private void mustAllSupport(int version) {
         for (long id : voters) {
             SimulatedMember voter = world.member(id);
-            if (voter != null && !voter.hasSupported(version) && !isRemoved(id)) {
+            if (voter != null && !voter.hasSupported(version) && !isRemoved(id) && hasPublished(id)) {
                 throw new Violation(
                         "cluster version " + version + " was committed, which member " + id + " has never supported");
             }
         }
+    }
+
+    // A v3 request raises the version without the others.
+    private boolean hasPublished(long id) {
+        var member = log.image().members().present().get(id);
+        return member != null && !member.clientUrls().isEmpty();
     }
 
     boolean isRemoved(long member) {
