@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A member that serves only v3, and one of whose RocksDB files is damaged.
 class DamagedStoreIT {
     @Test
-    void snapshotIsCutOffAndReadStopsTheMember(@TempDir Path data) throws Exception {
+    void snapshotIsCutOffAndEveryReaderStopsTheMember(@TempDir Path data) throws Exception {
         List<String> server = List.of(Image.current().program("etcd").toString(), "--enable-v2=false");
         try (StaticCluster cluster = StaticCluster.start(server, data, 1);
                 V3Channel channel = V3Channel.plain(cluster.clientUrl(0), Duration.ofMinutes(1))) {
@@ -41,6 +41,10 @@ class DamagedStoreIT {
             cluster.awaitHealthy();
 
             assertEquals(18, Command.run(data, download).exitCode(), "curl's code for a partial transfer");
+            assertNotEquals(0, cluster.process(0).exitCode(Duration.ofMinutes(1)));
+
+            cluster.restart(0);
+            cluster.awaitHealthy();
             try (V3Channel again = V3Channel.plain(cluster.clientUrl(0), Duration.ofMinutes(1))) {
                 var all = RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))

@@ -14,6 +14,7 @@ import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.mvcc.backend.DamagedStoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
@@ -86,7 +87,7 @@ final class SnapshotApi {
     }
 
     // Once bytes have been sent, only a broken connection tells the client that the file is incomplete.
-    private static void refuse(Throwable fault, Context context) {
+    private void refuse(Throwable fault, Context context) {
         Throwable cause = fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
         if (context.res().isCommitted()) {
             ServletContextRequest.getServletContextRequest(context.req())
@@ -94,6 +95,9 @@ final class SnapshotApi {
                     .getConnection()
                     .getEndPoint()
                     .close();
+        }
+        if (member.v3InUse().isDone()) {
+            DamagedStoreException.behind(cause).ifPresent(member.v3()::halt);
         }
         if (!(cause instanceof NotAgreed) || context.res().isCommitted()) {
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);

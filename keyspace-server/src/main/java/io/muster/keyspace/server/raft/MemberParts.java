@@ -123,7 +123,8 @@ final class MemberParts {
         new DiskMeters(this::disk).bindTo(meters);
         memory.bindTo(meters);
         checks.bindTo(meters);
-        this.publisher = new MemberPublisher(membership.clusterId(), membership.self(), store, keyspace, engine);
+        this.publisher = new MemberPublisher(
+                membership.clusterId(), membership.self(), store, keyspace, engine, state::snapshotsLoaded);
         this.expiry = new ExpiryTimer(store, keyspace, clock, this::leads);
         this.known = new KnownMembers(
                 storage.identity(),

@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.store.Store;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,19 +24,30 @@ final class MemberPublisher {
     private final Store store;
     private final ReplicatedKeyspace keyspace;
     private final MicroRaftEngine engine;
+    private final LongSupplier snapshotsLoaded;
     private volatile boolean underWay;
+    private long snapshotsAtProposal;
 
-    MemberPublisher(long clusterId, MemberInfo self, Store store, ReplicatedKeyspace keyspace, MicroRaftEngine engine) {
+    MemberPublisher(
+            long clusterId,
+            MemberInfo self,
+            Store store,
+            ReplicatedKeyspace keyspace,
+            MicroRaftEngine engine,
+            LongSupplier snapshotsLoaded) {
         this.clusterId = clusterId;
         this.self = self;
         this.store = store;
         this.keyspace = keyspace;
         this.engine = engine;
+        this.snapshotsLoaded = snapshotsLoaded;
     }
 
     /// Call often, on the engine's thread.
     void tick() {
-        if (underWay || engine.status().leaderId() == 0) {
+        // A proposal that arrives inside a snapshot has no outcome until its timeout. Repeating it does no harm.
+        boolean waiting = underWay && snapshotsAtProposal == snapshotsLoaded.getAsLong();
+        if (waiting || engine.status().leaderId() == 0) {
             return;
         }
         if (!engine.counts()) {
@@ -47,6 +59,7 @@ final class MemberPublisher {
 
     private void propose(Command command, Runnable onceApplied, Runnable onFailure) {
         underWay = true;
+        snapshotsAtProposal = snapshotsLoaded.getAsLong();
         var _ = keyspace.propose(command).whenComplete((outcome, _) -> {
             if (outcome instanceof Failure) {
                 onFailure.run();

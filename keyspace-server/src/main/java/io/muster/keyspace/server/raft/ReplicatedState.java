@@ -39,6 +39,7 @@ final class ReplicatedState implements Replica {
     private @Nullable V3Replica v3;
     private @Nullable StoreImage known;
     private long savedWeight;
+    private long snapshotsLoaded;
 
     /// @param keyspace has the requests that wait for entries
     ReplicatedState(long self, Store store, LogClock clock, ReplicatedKeyspace keyspace) {
@@ -173,12 +174,18 @@ final class ReplicatedState implements Replica {
         known = null;
         return () -> {
             entries.restore(state);
+            snapshotsLoaded++;
             savedWeight = store.root().weight();
             keyspace.setEmptied(false);
             clock.set(store.logTime());
             digests.clear();
             recordDigest(raftIndex);
         };
+    }
+
+    /// For the engine's thread.
+    long snapshotsLoaded() {
+        return snapshotsLoaded;
     }
 
     private SnapshotContent content(boolean whole) {
