@@ -175,6 +175,9 @@ final class ReplicatedState implements Replica {
         return () -> {
             entries.restore(state);
             snapshotsLoaded++;
+            if (v3 != null) {
+                v3.installed();
+            }
             savedWeight = store.root().weight();
             keyspace.setEmptied(false);
             clock.set(store.logTime());

@@ -8,6 +8,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.V3Outcome;
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.mvcc.MvccState;
@@ -73,6 +74,11 @@ final class ReplicatedV3 implements V3Log {
     @Override
     public MvccState state() {
         return applier.data().state();
+    }
+
+    @Override
+    public @Nullable Access incomingAccess() {
+        return applier.incomingAccess();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.raft;
 
 import io.micrometer.core.instrument.Timer;
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.log.UnusableDataDir;
@@ -13,6 +14,7 @@ import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DiskFullException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +47,7 @@ final class V3Applier {
     private final AtomicBoolean purging = new AtomicBoolean();
     private volatile long lastQueued;
     private volatile boolean closed;
+    private volatile @Nullable Access incomingAccess;
 
     V3Applier(V3Replica.Setup setup) {
         this.setup = setup;
@@ -110,11 +113,31 @@ final class V3Applier {
 
     /// Loads a received snapshot after the waiting entries.
     void load(Snapshot snapshot, Runnable then) {
-        jobs.add(loading(snapshot));
+        V3Jobs.Job loading = loading(snapshot);
+        jobs.add(() -> {
+            if (incomingAccess == null) {
+                try (InputStream state = snapshot.open()) {
+                    incomingAccess =
+                            StoreBytes.read(state, snapshot.length()).image().access();
+                }
+            }
+            loading.run();
+        });
         jobs.add(() -> {
             purge();
             then.run();
         });
+    }
+
+    /// See [V3Log#incomingAccess].
+    @Nullable
+    Access incomingAccess() {
+        return incomingAccess;
+    }
+
+    /// Call once the v2 store has the state of the snapshot too.
+    void installed() {
+        incomingAccess = null;
     }
 
     /// The state after the waiting entries.

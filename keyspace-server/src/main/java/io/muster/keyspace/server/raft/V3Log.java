@@ -2,6 +2,7 @@ package io.muster.keyspace.server.raft;
 
 import com.google.protobuf.Message;
 import io.muster.grpc.log.V3Command;
+import io.muster.keyspace.access.Access;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
@@ -10,6 +11,7 @@ import io.muster.mvcc.backend.DamagedStoreException;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// A member's v3 store behind the Raft log. Every method may be called from any thread, and none blocks. Futures
 /// complete on threads that must not be held, and never exceptionally.
@@ -37,6 +39,12 @@ public interface V3Log {
     CompletableFuture<Result<MvccState>> caughtUp();
 
     MvccState state();
+
+    /// The v2 users of a snapshot that is being installed; otherwise null. The v3 store has its state first, so
+    /// [MemberView#access] may then be older than the keys.
+    default @Nullable Access incomingAccess() {
+        return null;
+    }
 
     /// Close it soon. Reading it may wait for the disk, and throws `IllegalStateException` once the store is replaced
     /// or the member has stopped.

@@ -131,6 +131,14 @@ final class V3Replica {
         setup.inUse.complete(null);
     }
 
+    /// See [V3Applier#installed].
+    void installed() {
+        V3Applier used = applier;
+        if (used != null) {
+            used.installed();
+        }
+    }
+
     /// Call often.
     void tick() {
         V3Applier used = applier;

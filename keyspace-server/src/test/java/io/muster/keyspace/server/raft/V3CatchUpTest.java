@@ -10,17 +10,26 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.muster.grpc.log.Identity;
 import io.muster.keyspace.Read;
+import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.v3.call.Requires;
+import io.muster.keyspace.server.v3.call.V3Context;
+import io.muster.keyspace.server.v3.call.V3Settings;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Revision;
+import io.muster.mvcc.api.V3Error;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +99,47 @@ class V3CatchUpTest {
             cluster.stop(lagging);
             cluster.startMember(lagging);
             assertEquals(fingerprint(leader), fingerprint(cluster.member(lagging)));
+        }
+    }
+
+    @Test
+    void theKeysOfASnapshotAreClosedByItsV2AuthFromTheStart() {
+        try (TestCluster cluster = TestCluster.startStable(root, 3, SNAPSHOT_COUNT)) {
+            Member leader = cluster.member(cluster.awaitLeader());
+            Member lagging = cluster.member(cluster.awaitFollower());
+            put(lagging, "open", "");
+            var context = new V3Context(
+                    lagging,
+                    lagging.v3(),
+                    V3Settings.DEFAULT,
+                    Scheduler.SYSTEM,
+                    Runnable::run,
+                    new SimpleMeterRegistry());
+            var denied = new CompletableFuture<Optional<V3Error>>();
+            lagging.v3().subscribe(new V3Log.Listener() {
+                @Override
+                public void applied(List<Revision> revisions, MvccState state) {}
+
+                @Override
+                public void replaced(MvccState state) {
+                    denied.complete(Optional.ofNullable(context.check(Identity.getDefaultInstance(), Requires.USER)));
+                }
+            });
+            long last = leader.status().index();
+            eventually("the member", () -> leader.progress().matched().getOrDefault(lagging.id(), 0L) >= last);
+            cluster.isolate(lagging.id());
+            TestCluster.await(leader.change(new AccessChange.PutUser("root", "hash", null)));
+            TestCluster.await(leader.change(new AccessChange.Enable()));
+            assertTrue(leader.access().enabled());
+            outrun(leader, "secret");
+            cluster.rejoin(lagging.id());
+            eventually("the snapshot", () -> {
+                put(leader, "meanwhile", "");
+                return denied.isDone();
+            });
+            assertEquals(Optional.of(V3Error.USER_EMPTY), denied.join());
+            eventually("the installation", () -> lagging.v3().incomingAccess() == null);
+            assertTrue(lagging.access().enabled());
         }
     }
 

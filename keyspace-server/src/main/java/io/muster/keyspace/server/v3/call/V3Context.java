@@ -133,7 +133,8 @@ public record V3Context(
         if (auth.enabled()) {
             return fromV2 ? V3Error.INVALID_TOKEN : null;
         }
-        Access v2 = member.access();
+        Access incoming = log.incomingAccess();
+        Access v2 = incoming != null && incoming.enabled() ? incoming : member.access();
         if (!v2.enabled() || identity.equals(MEMBER)) {
             return null;
         }
