@@ -12,6 +12,7 @@ import io.muster.keyspace.server.web.PortUsage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +21,11 @@ public final class V3Port implements Http2Service, AutoCloseable {
     // As in etcd: up to this much beyond --max-request-bytes, the error is "request is too large".
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-    // The parts of the heap for open calls and for large responses.
+    // The objects of Netty and gRPC for one connection.
+    private static final int CONNECTION_BYTES = 8 << 10;
+
+    // The parts of the heap for connections, open calls and large responses.
+    private static final int CONNECTION_SHARE = 4;
     private static final int CALL_SHARE = 5;
     private static final int LARGE_RESPONSE_SHARE = 4;
 
@@ -30,6 +35,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
     private volatile @Nullable PortCalls calls;
     private volatile boolean stopping;
     final PortUsage usage;
+    final Limit connectionBytes;
     final Limit callBytes;
     final Limit largeResponseBytes;
 
@@ -45,6 +51,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         this.source = source;
         this.usage = usage;
         this.meters = meters;
+        this.connectionBytes = shareOfHeap("grpc-connection-bytes", "gRPC connections", CONNECTION_SHARE, meters);
         this.callBytes = shareOfHeap("grpc-call-bytes", "open v3 calls", CALL_SHARE, meters);
         this.largeResponseBytes = shareOfHeap(
                 "large-response-bytes",
@@ -93,7 +100,17 @@ public final class V3Port implements Http2Service, AutoCloseable {
         if (grpc == null) {
             grpc = GrpcBinding.port(this);
         }
-        return grpc.connect(endPoint, executor);
+        if (!connectionBytes.enter(CONNECTION_BYTES)) {
+            return new ClosingConnection(endPoint, executor);
+        }
+        AbstractConnection connection = grpc.connect(endPoint, executor);
+        connection.addEventListener(new Connection.Listener() {
+            @Override
+            public void onClosed(Connection closed) {
+                connectionBytes.leave(CONNECTION_BYTES);
+            }
+        });
+        return connection;
     }
 
     /// Ends all calls so that their clients fail over. The connections must still be open.

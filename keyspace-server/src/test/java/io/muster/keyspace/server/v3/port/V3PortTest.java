@@ -21,6 +21,7 @@ import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.grpc.v3.CompactionRequest;
 import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.KVGrpc;
@@ -38,8 +39,11 @@ import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.tls.ServerTls;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.TlsRules;
+import io.muster.keyspace.server.v3.call.V3Settings;
 import io.muster.keyspace.server.v3.port.ScriptedPort.Call;
 import io.muster.keyspace.server.v3.port.ScriptedPort.Served;
+import io.muster.keyspace.server.web.ClientLimits;
+import io.muster.keyspace.server.web.PortUsage;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import java.net.HttpURLConnection;
@@ -56,6 +60,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import org.eclipse.jetty.io.ByteArrayEndPoint;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -93,6 +98,27 @@ class V3PortTest {
     @AfterAll
     void stop() {
         port.close();
+    }
+
+    @Test
+    void connectionsCountAgainstTheHeapUntilTheyClose() throws Exception {
+        ManagedChannel channel = channel(port);
+        Future<RangeResponse> served = kv(channel).range(RANGE);
+        port.nextCall().respond(EMPTY);
+        assertEquals(EMPTY, served.get(TIMEOUT_SECONDS, SECONDS));
+        port.awaitMetric("muster_limit_used{limit=\"grpc-connection-bytes\"} 8192.0");
+        channel.shutdownNow();
+        port.awaitMetric("muster_limit_used{limit=\"grpc-connection-bytes\"} 0.0");
+
+        var meters = new SimpleMeterRegistry();
+        var source = new V3Port.Source(V3Settings.DEFAULT, () -> port);
+        try (V3Port full = new V3Port(source, new PortUsage(ClientLimits.DEFAULT, meters), meters)) {
+            assertTrue(full.connectionBytes.enter(full.connectionBytes.most()));
+            var endPoint = new ByteArrayEndPoint();
+            full.connect(endPoint, Runnable::run).onOpen();
+            assertFalse(endPoint.isOpen());
+            assertEquals(1, full.connectionBytes.refused());
+        }
     }
 
     @Test
