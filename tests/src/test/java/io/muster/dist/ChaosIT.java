@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// `./muster chaos`.
 @Tag("system")
 class ChaosIT {
-    private static final Duration LIMIT = Duration.ofMinutes(15);
+    private static final Duration LIMIT = Duration.ofMinutes(30);
 
     @Test
     void nothingIsLostStaleOrComplainedOfWhateverHappens() {

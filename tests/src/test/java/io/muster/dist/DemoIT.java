@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,8 @@ class DemoIT {
                         System.getProperty("java.class.path"),
                         "-Dmuster.image=" + System.getProperty("muster.image"),
                         "io.muster.bench.Demo",
-                        "--check"));
+                        "--check"),
+                Duration.ofMinutes(5));
 
         assertEquals(0, demo.exitCode(), demo.output() + demo.errors());
         assertTrue(demo.output().endsWith("The cluster survived a leader failure with no data loss.\n"), demo.output());

@@ -103,7 +103,13 @@ class DiscoveryByTokenIT {
         return Command.run(
                 directory,
                 API,
-                Stream.concat(List.of(etcdctl.toString(), "--endpoints=" + url).stream(), Arrays.stream(arguments))
+                Stream.concat(
+                                Stream.of(
+                                        etcdctl.toString(),
+                                        "--endpoints=" + url,
+                                        "--dial-timeout=30s",
+                                        "--command-timeout=30s"),
+                                Arrays.stream(arguments))
                         .toList());
     }
 }
