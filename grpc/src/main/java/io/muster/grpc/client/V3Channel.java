@@ -27,6 +27,7 @@ public final class V3Channel implements AutoCloseable {
     private static final Map<Class<?>, io.grpc.MethodDescriptor<?, ?>> METHODS = methodsByRequest();
 
     private final EtcdRoute route;
+    private final Duration timeout;
 
     /// The result of a call.
     public sealed interface Reply {
@@ -41,15 +42,19 @@ public final class V3Channel implements AutoCloseable {
     /// A streaming call. One thread may write while another reads.
     public static final class Call implements AutoCloseable {
         private final BlockingClientCall<Message, Message> call;
+        private final Duration sendTimeout;
 
-        private Call(BlockingClientCall<Message, Message> call) {
+        private Call(BlockingClientCall<Message, Message> call, Duration sendTimeout) {
             this.call = call;
+            this.sendTimeout = sendTimeout;
         }
 
-        /// Sends a request. If the call has ended, [#next] reports why.
+        /// Sends a request. If the call has ended, or the member takes nothing in time, [#next] reports why.
         public void send(Message request) throws InterruptedException {
             try {
-                call.write(request);
+                call.write(request, sendTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (TimeoutException e) {
+                call.cancel("the member takes no requests", e);
             } catch (io.grpc.StatusException e) {
                 // Reported by the next read.
             }
@@ -76,11 +81,12 @@ public final class V3Channel implements AutoCloseable {
     /// Connects to the first endpoint at the first call, without logging in.
     public V3Channel(EtcdAccess access) {
         this.route = new EtcdRoute(access.endpoints().getFirst(), access);
+        this.timeout = access.limits().answer();
     }
 
     /// A channel without TLS.
     ///
-    /// @param timeout for connecting and for unary calls
+    /// @param timeout for connecting, for unary calls, and for sending on a stream
     public static V3Channel plain(String url, Duration timeout) {
         Duration keepalive = Duration.ofMinutes(1);
         return new V3Channel(new EtcdAccess(
@@ -118,7 +124,8 @@ public final class V3Channel implements AutoCloseable {
     /// Opens the Watch or LeaseKeepAlive stream, and sends its first request.
     public Call open(Message request) throws InterruptedException {
         Call call = new Call(
-                ClientCalls.blockingBidiStreamingCall(route.channel(""), method(request), io.grpc.CallOptions.DEFAULT));
+                ClientCalls.blockingBidiStreamingCall(route.channel(""), method(request), io.grpc.CallOptions.DEFAULT),
+                timeout);
         call.send(request);
         return call;
     }

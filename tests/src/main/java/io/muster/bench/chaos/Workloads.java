@@ -46,6 +46,7 @@ final class Workloads implements AutoCloseable {
             for (Thread thread : threads) {
                 if (!thread.join(Duration.ofNanos(Math.max(1, end - System.nanoTime())))) {
                     interrupted++;
+                    System.err.println("a client is waiting at " + List.of(thread.getStackTrace()));
                     thread.interrupt();
                     thread.join();
                 }
