@@ -43,6 +43,7 @@ public final class V3Channel implements AutoCloseable {
     public static final class Call implements AutoCloseable {
         private final BlockingClientCall<Message, Message> call;
         private final Duration sendTimeout;
+        private boolean timedOut;
 
         private Call(BlockingClientCall<Message, Message> call, Duration sendTimeout) {
             this.call = call;
@@ -51,9 +52,13 @@ public final class V3Channel implements AutoCloseable {
 
         /// Sends a request. If the call has ended, or the member takes nothing in time, [#next] reports why.
         public void send(Message request) throws InterruptedException {
+            if (timedOut) {
+                return;
+            }
             try {
                 call.write(request, sendTimeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException e) {
+                timedOut = true;
                 call.cancel("the member takes no requests", e);
             } catch (io.grpc.StatusException e) {
                 // Reported by the next read.
