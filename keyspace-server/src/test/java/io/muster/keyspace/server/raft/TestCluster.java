@@ -143,6 +143,10 @@ public final class TestCluster implements AutoCloseable {
     private static TestCluster started(TestCluster cluster) {
         cluster.ids().forEach(cluster::startMember);
         eventually("all members to count", () -> cluster.ids().stream().allMatch(cluster::counts));
+        // A member that stops before it has applied the first writes may not vote after its restart.
+        eventually("all members to be published", () -> cluster.ids().stream()
+                .flatMap(id -> cluster.member(id).members().stream())
+                .noneMatch(member -> member.clientUrls().isEmpty()));
         return cluster;
     }
 
