@@ -65,6 +65,8 @@ class MvccStoreTest {
             assertEquals(V3Error.COMPACTED.result(), view.hashKv(6));
             assertEquals(V3Error.FUTURE_REVISION.result(), view.hashKv(8));
         }
+        driver.apply(delete("a", "z"));
+        assertEquals(3463039975L, Integer.toUnsignedLong(hash(0).getHash()));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.muster.mvcc.kv;
 
+import com.google.protobuf.ByteString;
 import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.HashKVResponse;
 import io.muster.grpc.v3.KeyValue;
@@ -83,13 +84,15 @@ public final class History {
             return V3Error.FUTURE_REVISION.result();
         }
         long revision = requested > 0 ? requested : keys.totals().revision();
+        // If no key exists at the revision, etcd hashes all that the compaction has kept.
+        long keptAt = hasKey(keys, revision) ? revision : compacted;
         var hash = new CRC32C();
         hash.update("key".getBytes(StandardCharsets.US_ASCII));
         try (Cursor rows = keys.changes(0, 0, revision)) {
             while (rows.next()) {
                 Change change = Change.read(rows);
                 Version put = change.after();
-                if (change.revision() > compacted || (put != null && put.equals(keys.at(put.key(), revision)))) {
+                if (change.revision() > compacted || (put != null && put.equals(keys.at(put.key(), keptAt)))) {
                     hash.update(ByteBuffer.allocate(2 * Long.BYTES + 1)
                             .putLong(change.revision())
                             .put((byte) '_')
@@ -111,5 +114,11 @@ public final class History {
                 .setCompactRevision(compacted)
                 .setHashRevision(revision)
                 .build());
+    }
+
+    private static boolean hasKey(Keys keys, long revision) {
+        try (KeyCursor cursor = keys.scan(new KeyRange(ByteString.EMPTY, null), revision)) {
+            return cursor.next();
+        }
     }
 }
