@@ -5,6 +5,8 @@ import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Revision;
+import io.muster.mvcc.backend.BackendClosedException;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.lease.Leases;
 import java.util.List;
@@ -78,8 +80,12 @@ final class LeaseTracker implements V3Log.Listener {
             if (timers.size() > 2 * count + STALE_TIMERS) {
                 timers.retain(id -> Leases.exists(tables, id));
             }
+        } catch (DamagedStoreException e) {
+            context.log().halt(e);
         } catch (RuntimeException e) {
-            LOG.debug("cannot read the leases; retrying", e);
+            if (!(e instanceof BackendClosedException)) {
+                LOG.warn("cannot read the leases, so new ones do not expire; retrying: {}", e.toString());
+            }
             replaced.compareAndSet(false, reload);
             changed.set(true);
         } finally {
