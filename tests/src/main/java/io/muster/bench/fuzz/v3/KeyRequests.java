@@ -26,6 +26,7 @@ final class KeyRequests {
     private final Random random;
     private long revision = 1;
     private long compacted;
+    private boolean deletesFromKey;
 
     KeyRequests(Random random) {
         this.random = random;
@@ -80,6 +81,11 @@ final class KeyRequests {
 
     /// A transaction with up to this many levels of transactions inside.
     TxnRequest txn(int depth) {
+        deletesFromKey = false;
+        return nested(depth);
+    }
+
+    private TxnRequest nested(int depth) {
         var txn = TxnRequest.newBuilder();
         for (int i = random.nextInt(3); i > 0; i--) {
             txn.addCompare(compare());
@@ -147,11 +153,25 @@ final class KeyRequests {
         var op = RequestOp.newBuilder();
         return (switch (random.nextInt(depth > 0 ? 10 : 8)) {
                     case 0, 1, 2 -> op.setRequestRange(range());
-                    case 3, 4, 5, 6 -> op.setRequestPut(put());
-                    case 7 -> op.setRequestDeleteRange(delete());
-                    default -> op.setRequestTxn(txn(depth - 1));
+                    case 3, 4, 5, 6 -> op.setRequestPut(putInTxn());
+                    case 7 -> op.setRequestDeleteRange(deleteInTxn());
+                    default -> op.setRequestTxn(nested(depth - 1));
                 })
                 .build();
+    }
+
+    private DeleteRangeRequest deleteInTxn() {
+        DeleteRangeRequest delete = delete();
+        deletesFromKey |= delete.getRangeEnd().equals(ByteString.copyFrom(new byte[1]));
+        return delete;
+    }
+
+    // etcd 3.4 panics if a put keeps the value or lease of a key that its transaction has deleted in this way.
+    private PutRequest putInTxn() {
+        PutRequest put = put();
+        return deletesFromKey
+                ? put.toBuilder().clearIgnoreValue().clearIgnoreLease().build()
+                : put;
     }
 
     private Compare compare() {
