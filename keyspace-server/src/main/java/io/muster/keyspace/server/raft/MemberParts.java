@@ -102,7 +102,8 @@ final class MemberParts {
                 new DigestLog(),
                 new CompletableFuture<>(),
                 meters));
-        state.connect(history, v3);
+        this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
+        state.connect(history, v3, versionGuard);
         this.checks = new DataChecks(
                 this.settings.checks(),
                 store,
@@ -138,7 +139,6 @@ final class MemberParts {
         // Members that a forced start has left behind could still commit writes until they have stopped.
         var _ = known.gone().thenRun(links::mute);
         this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
-        this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
         versionGuard.bindTo(meters);
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
         this.tracker = new MemberTracker(store, engine, links, known, storage);
@@ -287,7 +287,7 @@ final class MemberParts {
         state.tick();
         keyspace.tick();
         v3.tick();
-        versionGuard.tick();
+        versionGuard.update();
         versions.tick();
         publisher.tick();
         clockSetter.tick();

@@ -37,6 +37,7 @@ final class ReplicatedState implements Replica {
     private final Queue<CompletableFuture<SnapshotContent>> askedForState = new ConcurrentLinkedQueue<>();
     private @Nullable OwnHistory history;
     private @Nullable V3Replica v3;
+    private @Nullable VersionGuard versions;
     private @Nullable StoreImage known;
     private long savedWeight;
     private long snapshotsLoaded;
@@ -52,9 +53,10 @@ final class ReplicatedState implements Replica {
     }
 
     /// Shows each batch to the history before it is applied, and passes its v3 commands on.
-    void connect(OwnHistory own, V3Replica v3Replica) {
+    void connect(OwnHistory own, V3Replica v3Replica, VersionGuard guard) {
         history = own;
         v3 = v3Replica;
+        versions = guard;
     }
 
     /// Makes the next call of [#load] use this state, which is that of the snapshot, instead of reading it.
@@ -80,6 +82,9 @@ final class ReplicatedState implements Replica {
         List<Command> commands = batch.takeCommands();
         EntrySplitter.Split split = entries.apply(raftIndex, new Entry(batch.time(), commands));
         recordDigest(raftIndex);
+        if (versions != null) {
+            versions.update();
+        }
         if (commands.stream().anyMatch(Command.SetClock.class::isInstance)) {
             clock.set(store.logTime());
         } else {

@@ -52,8 +52,8 @@ public final class VersionGuard implements MeterBinder {
         });
     }
 
-    /// Call often, on the engine's thread.
-    void tick() {
+    /// Call on the engine's thread, before the clients of an entry get their responses, and often for snapshots.
+    void update() {
         int version = store.cluster().version();
         if (version > seen) {
             seen = version;

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Read;
+import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.SnapshotContent;
@@ -74,9 +75,13 @@ class V3BackupTest {
     }
 
     @Test
-    void aForcedStartKeepsTheKeysAndReusesNoRevision() {
+    void aForcedStartKeepsTheKeysAndReusesNoRevision() throws IOException {
         try (TestCluster cluster = TestCluster.startStable(root, 1)) {
             fill(cluster.member(1), "k", 3);
+            // The forced start goes by the version on disk.
+            assertEquals(
+                    V3Log.CLUSTER_VERSION,
+                    DataDir.inspect(cluster.dataDir(1)).orElseThrow().clusterVersion());
             cluster.stop(1);
             cluster.startAlone(1);
             assertContinuesAfter(1000, cluster);
