@@ -11,6 +11,8 @@ import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.kv.KeptChange;
+import java.util.function.Consumer;
 
 /// The store after one log entry. Its methods may read from disk. A response's header has only the revision.
 public interface MvccView extends AutoCloseable {
@@ -36,6 +38,9 @@ public interface MvccView extends AutoCloseable {
 
     /// The hash of the history up to a revision; 0 for the newest.
     Result<HashKVResponse> hashKv(long revision);
+
+    /// Visits the changes that compaction has kept, in order. They do not depend on what is purged.
+    void history(Consumer<KeptChange> visitor);
 
     /// The hash of keys, leases, users and alarms.
     int hash();

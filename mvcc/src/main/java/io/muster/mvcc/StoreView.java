@@ -16,6 +16,7 @@ import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.kv.History;
+import io.muster.mvcc.kv.KeptChange;
 import io.muster.mvcc.kv.Keys;
 import io.muster.mvcc.kv.RangeCounts;
 import io.muster.mvcc.kv.RangeQuery;
@@ -23,6 +24,7 @@ import io.muster.mvcc.kv.Transaction;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +97,11 @@ final class StoreView implements MvccView, Backend.View {
     @Override
     public Result<HashKVResponse> hashKv(long revision) {
         return History.hash(keys, revision);
+    }
+
+    @Override
+    public void history(Consumer<KeptChange> visitor) {
+        KeptChange.forEach(keys, visitor);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.grpc.log.AuthCommand;
 import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.StoredAuth;
 import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredToken;
 import io.muster.grpc.log.StoredUser;
@@ -61,6 +62,19 @@ public final class AuthState {
 
     public static AuthState load(TableReader tables) {
         return AuthRows.load(tables);
+    }
+
+    /// Writes the users and roles of another store into tables that have none. As in etcd, proofs of identity from
+    /// before the auth revision are void.
+    public static void write(Overlay tables, StoredAuth auth, List<StoredUser> users, List<StoredRole> roles) {
+        AuthRows rows = new AuthRows(EMPTY, tables);
+        // A store that never had a user or role has no rows.
+        if (auth.getEnabled() || auth.getRevision() != EMPTY.revision) {
+            rows.put(auth);
+        }
+        users.forEach(user -> rows.put(
+                user.toBuilder().setPasswordRevision(auth.getRevision()).build()));
+        roles.forEach(rows::put);
     }
 
     public boolean enabled() {

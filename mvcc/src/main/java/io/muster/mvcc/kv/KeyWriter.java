@@ -155,24 +155,7 @@ public final class KeyWriter {
     private void change(ByteString key, @Nullable Version before, @Nullable Version after, byte[] value) {
         var change = new Change(
                 revision, changes++, key, before, after, keys.totals().historyBytes());
-        byte[] row = change.row();
-        tables.put(Table.REVISIONS, RowKeys.change(revision, change.sub()), row);
-        if (before != null) {
-            tables.put(Table.VERSIONS, RowKeys.version(key, revision, change.sub()), before.row());
-        }
-        if (after == null) {
-            tables.delete(Table.LATEST, key.toByteArray());
-        } else {
-            tables.put(Table.LATEST, key.toByteArray(), after.row());
-            if (value.length > 0) {
-                tables.put(Table.VALUES, RowKeys.value(after), value);
-            }
-        }
-        moveLease(key, before == null ? 0 : before.lease(), after == null ? 0 : after.lease());
-        var checksum = new CRC32C();
-        checksum.update(row);
-        checksum.update(value);
-        keys = new Keys(tables, keys.totals().after(change, checksum.getValue()));
+        keys = new Keys(tables, write(tables, keys.totals(), change, value));
         eventBytes += change.eventBytes();
         if (eventBytes <= maxEventBytes) {
             events.add(keys.event(change, true));
@@ -182,7 +165,32 @@ public final class KeyWriter {
         spill.run();
     }
 
-    private void moveLease(ByteString key, long from, long to) {
+    /// Writes the rows of a change, and returns the totals after it.
+    static Totals write(Overlay tables, Totals totals, Change change, byte[] value) {
+        ByteString key = change.key();
+        Version before = change.before();
+        Version after = change.after();
+        byte[] row = change.row();
+        tables.put(Table.REVISIONS, RowKeys.change(change.revision(), change.sub()), row);
+        if (before != null) {
+            tables.put(Table.VERSIONS, RowKeys.version(key, change.revision(), change.sub()), before.row());
+        }
+        if (after == null) {
+            tables.delete(Table.LATEST, key.toByteArray());
+        } else {
+            tables.put(Table.LATEST, key.toByteArray(), after.row());
+            if (value.length > 0) {
+                tables.put(Table.VALUES, RowKeys.value(after), value);
+            }
+        }
+        moveLease(tables, key, before == null ? 0 : before.lease(), after == null ? 0 : after.lease());
+        var checksum = new CRC32C();
+        checksum.update(row);
+        checksum.update(value);
+        return totals.after(change, checksum.getValue());
+    }
+
+    private static void moveLease(Overlay tables, ByteString key, long from, long to) {
         if (from != to && from != 0) {
             Leases.detach(tables, from, key);
         }

@@ -122,6 +122,20 @@ public final class Leases {
         };
     }
 
+    /// Adds a lease of another store, whose ID must be new.
+    public static void add(Overlay tables, StoredLease lease) {
+        store(lease.toBuilder().clearStamp(), Instant.EPOCH, tables);
+    }
+
+    /// Visits all leases in the order of their IDs as unsigned numbers.
+    public static void forEach(TableReader tables, Consumer<StoredLease> visitor) {
+        try (Cursor rows = tables.scan(Table.LEASES, new byte[] {BY_ID}, new byte[] {BY_STAMP})) {
+            while (rows.next()) {
+                visitor.accept(parse(rows.value()));
+            }
+        }
+    }
+
     private static Result<Message> grant(LeaseGrantRequest request, Instant time, Overlay tables) {
         if (exists(tables, request.getID())) {
             return V3Error.LEASE_EXISTS.result();

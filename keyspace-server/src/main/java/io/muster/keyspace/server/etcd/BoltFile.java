@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,12 @@ final class BoltFile implements Closeable {
     @FunctionalInterface
     interface Visitor {
         void visit(Item item) throws IOException;
+    }
+
+    /// The parser of a value.
+    @FunctionalInterface
+    interface Decoder<T> {
+        T decode(ByteString value) throws InvalidProtocolBufferException;
     }
 
     private record Meta(int pageSize, long root, long pages, long transaction) {}
@@ -116,6 +124,22 @@ final class BoltFile implements Closeable {
         // A small bucket has its only page within the value.
         Page page = root != 0 ? page(root) : checked(value.slice(HEADER, value.limit() - HEADER), item.offset + HEADER);
         new Walk(visitor).run(page);
+    }
+
+    /// The value of a key in a small bucket.
+    <T> Optional<T> find(String bucket, String key, Decoder<T> decoder) throws IOException {
+        List<T> found = new ArrayList<>();
+        forEach(bucket, item -> {
+            if (item.key.equals(ByteString.copyFromUtf8(key))) {
+                found.add(decoder.decode(item.value));
+            }
+        });
+        return found.stream().findFirst();
+    }
+
+    /// The size of all pages, the free ones included.
+    long size() {
+        return meta.pages * meta.pageSize;
     }
 
     /// Reads a value again.
