@@ -11,7 +11,7 @@
   </parent>
 
   <artifactId>etcdctl</artifactId>
-  <description>The v2 command line.</description>
+  <description>The command line for the v2 and v3 APIs.</description>
 
   <dependencies>
     <dependency>
@@ -25,6 +25,11 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>keyspace</artifactId>
+    </dependency>
+    <!-- v3 commands only -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>grpc</artifactId>
     </dependency>
     <!-- offline commands only -->
     <dependency>

@@ -5,6 +5,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Arguments.BadFlag;
 import io.muster.etcdctl.line.Flag;
+import io.muster.etcdctl.v3.V3Program;
 import io.muster.flags.FlagScanner;
 import io.muster.keyspace.server.process.StandardOutput;
 import java.io.BufferedOutputStream;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The `etcdctl` command.
 public final class Etcdctl {
@@ -34,6 +36,9 @@ public final class Etcdctl {
     // No script written for 2.3.8 depends on how these fail. Its `import` took no export file.
     private static final Set<String> ADDED =
             Set.of("lock", "elect", "register", "queue", "export", "import", "follow", "snapshot", "endpoint");
+
+    // The commands of etcdctl 3 that neither API has here.
+    private static final Set<String> UNSUPPORTED = Set.of("check", "make-mirror");
 
     private final List<String> args;
     private final Map<String, String> env;
@@ -104,15 +109,14 @@ public final class Etcdctl {
     }
 
     private ExitCode perform() throws CommandFailure, InterruptedException {
-        refuseWhatIsNotUnderstood();
         if ("3".equals(env.get("ETCDCTL_API"))) {
-            return new V3Commands(env, terminal).perform(args);
+            return v3();
         }
         Arguments line;
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
-            return isV3() ? new V3Commands(env, terminal).perform(args) : incorrectUsage(e, Help.program(), "-timeout");
+            return isV3(e) ? v3() : incorrectUsage(e, Help.program(), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
             return show(VERSION);
@@ -123,15 +127,25 @@ public final class Etcdctl {
         }
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
-            default ->
-                Verb.named(words.getFirst(), VerbTable.ALL) == null && isV3()
-                        ? new V3Commands(env, terminal).perform(args)
-                        : verb(line, words, VerbTable.ALL, "");
+            default -> verb(line, words, VerbTable.ALL, "");
         };
     }
 
-    private boolean isV3() {
-        return !env.containsKey("ETCDCTL_API") && V3Commands.knows(args);
+    private ExitCode v3() throws CommandFailure, InterruptedException {
+        return v3Program().run(new V3Host(env, terminal, ownsProcess).exact(args));
+    }
+
+    private V3Program v3Program() {
+        return V3Verbs.program(terminal, new V3Host(env, terminal, ownsProcess));
+    }
+
+    // Without ETCDCTL_API, a line runs as v3 only if it is invalid for v2.
+    private boolean mayBeV3() {
+        return env.getOrDefault("ETCDCTL_API", "").isEmpty();
+    }
+
+    private boolean isV3(BadFlag rejected) {
+        return mayBeV3() && v3Program().accepts(args, rejected.word());
     }
 
     private ExitCode verb(Arguments globals, List<String> words, List<Verb> verbs, String path)
@@ -140,10 +154,14 @@ public final class Etcdctl {
         List<String> rest = words.subList(1, words.size());
         Verb verb = Verb.named(name, verbs);
         if (verb == null) {
-            if (path.isEmpty() && V3Commands.VERBS.contains(name)) {
+            boolean known = v3Program().knows(List.of((path + name).split(" ", -1)));
+            if (known && mayBeV3()) {
+                return v3();
+            }
+            if (known || (path.isEmpty() && UNSUPPORTED.contains(name))) {
                 throw new CommandFailure(
                         ExitCode.BAD_ARGUMENTS,
-                        "Error: " + name
+                        "Error: " + path + name
                                 + " is not a v2 command; ETCDCTL_API=3 etcdctl --help lists the supported v3 commands");
             }
             show("No help topic for '" + name + "'\n");
@@ -169,10 +187,9 @@ public final class Etcdctl {
             line = Arguments.ofVerb(flags, rest, operands.programAt());
             operands.refuseUnknownFlags(line);
         } catch (BadFlag e) {
-            return isV3()
-                    ? new V3Commands(env, terminal).perform(args)
-                    : incorrectUsage(e, Help.verb(path, leaf), "-v");
+            return isV3(e) ? v3() : incorrectUsage(e, Help.verb(path, leaf), "-v");
         }
+        refuseWhatIsNotUnderstood();
         if (line.isSet(GlobalOptions.HELP)) {
             return show(Help.verb(path, leaf));
         }
@@ -189,7 +206,7 @@ public final class Etcdctl {
         return new Session(options, terminal, ownsProcess).perform(subcommand);
     }
 
-    private ExitCode help(List<String> words) {
+    private ExitCode help(List<String> words) throws CommandFailure, InterruptedException {
         List<Verb> verbs = VerbTable.ALL;
         String text = Help.program();
         String path = "";
@@ -199,7 +216,11 @@ public final class Etcdctl {
             }
             Verb verb = Verb.named(word, verbs);
             if (verb == null) {
-                return show("No help topic for '" + word + "'\n");
+                return mayBeV3() && v3Program().knows(words)
+                        ? v3Program()
+                                .run(Stream.concat(Stream.of("--help"), words.stream())
+                                        .toList())
+                        : show("No help topic for '" + word + "'\n");
             }
             path = path.isEmpty() ? word : path + " " + word;
             text = Help.verb(path, verb);

@@ -1,5 +1,6 @@
 package io.muster.etcdctl;
 
+import io.muster.etcdctl.v3.GoText;
 import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -26,14 +27,13 @@ final class FileProgress {
 
     void received(long bytes) {
         if (isDue()) {
-            lines.accept(name + ": received " + SnapshotCommands.humanSize(bytes));
+            lines.accept(name + ": received " + GoText.size(bytes));
         }
     }
 
     void reading(long position, long length) {
         if (isDue()) {
-            lines.accept(name + ": reading at " + SnapshotCommands.humanSize(position) + " of "
-                    + SnapshotCommands.humanSize(length));
+            lines.accept(name + ": reading at " + GoText.size(position) + " of " + GoText.size(length));
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.v3.Tenure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -10,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// What is done while a [Presence] lasts: a program runs, or this one waits for a signal.
+/// What is done while a [Tenure] lasts: a program runs, or this one waits for a signal.
 final class Holding {
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -33,7 +34,7 @@ final class Holding {
     ///
     /// @param what the user's name for the key
     /// @return the program's exit code
-    ExitCode supervise(String what, Presence presence, Process program) throws CommandFailure {
+    ExitCode supervise(String what, Tenure presence, Process program) throws CommandFailure {
         var _ = presence.removed().thenRun(changed::release);
         var _ = program.onExit().thenRun(changed::release);
         tree.watch(changed::release);
@@ -68,7 +69,7 @@ final class Holding {
     }
 
     /// Waits for a signal.
-    static ExitCode hold(String what, Presence presence) throws CommandFailure {
+    static ExitCode hold(String what, Tenure presence) throws CommandFailure {
         Semaphore removed = new Semaphore(0);
         var _ = presence.removed().thenRun(removed::release);
         try {
@@ -108,7 +109,7 @@ final class Holding {
         }
     }
 
-    private void end(Presence presence, Process program) {
+    private void end(Tenure presence, Process program) {
         List<ProcessHandle> all = new ArrayList<>(tree.remaining(program));
         all.forEach(ProcessHandle::destroy);
         while (presence.untilEnd().compareTo(POLL) > 0

@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import io.muster.etcdctl.cluster.ClusterUnavailable;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.v3.Tenure;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 ///
 /// The members count that time from a moment after the request was sent, and this process from the moment before. So
 /// it knows of the end in time, unless it is stopped itself.
-final class Presence implements AutoCloseable {
+final class Presence implements Tenure, AutoCloseable {
     private static final Duration RETRY_PAUSE_MAX = Duration.ofSeconds(1);
 
     private final RetryingClient client;
@@ -57,24 +58,25 @@ final class Presence implements AutoCloseable {
         return node;
     }
 
-    /// Completes with the reason when the key is no longer there.
-    CompletableFuture<String> removed() {
+    @Override
+    public CompletableFuture<String> removed() {
         return removed;
     }
 
-    /// Why the key cannot be relied on; empty while it can.
-    String loss() {
+    @Override
+    public String loss() {
         return removed.getNow(
                 untilDoubt().isPositive() ? "" : "no member has renewed it for " + age().toSeconds() + " s");
     }
 
     /// The time until whoever relies on the key should stop, while a third of its time to live is left for that.
-    Duration untilDoubt() {
+    @Override
+    public Duration untilDoubt() {
         return ttl.multipliedBy(2).dividedBy(3).minus(age());
     }
 
-    /// The time until the key may be gone.
-    Duration untilEnd() {
+    @Override
+    public Duration untilEnd() {
         return ttl.minus(age());
     }
 

@@ -9,6 +9,8 @@ import io.muster.etcdctl.cluster.ClusterUnavailable;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.http.HttpResponse;
+import io.muster.etcdctl.v3.GoText;
+import io.muster.etcdctl.v3.V3Table;
 import io.muster.keyspace.server.offline.EtcdDb;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
@@ -28,7 +30,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -106,7 +107,7 @@ final class SnapshotCommands {
         long index = content.v3().map(V3Dump::revision).orElse(content.image().index());
         long keys = content.keys() + content.v3().map(V3Dump::keys).orElse(0L);
         String revision = Long.toUnsignedString(index);
-        List<String> row = List.of(hash, revision, String.valueOf(keys), humanSize(status.size()));
+        List<String> row = List.of(hash, revision, String.valueOf(keys), GoText.size(status.size()));
         terminal.printLine(
                 switch (format) {
                     case "simple" -> String.join(", ", row);
@@ -188,16 +189,5 @@ final class SnapshotCommands {
 
     private static CommandFailure fault(String message) {
         return new CommandFailure(ExitCode.BAD_ARGUMENTS, "Error: " + message);
-    }
-
-    // In the original's format: decimal units, two digits.
-    static String humanSize(long bytes) {
-        if (bytes < 10) {
-            return bytes + " B";
-        }
-        String[] units = {"B", "kB", "MB", "GB", "TB"};
-        int unit = (int) Math.min(units.length - 1, Math.floor(Math.log10((double) bytes) / 3));
-        double value = Math.floor(bytes / Math.pow(1000, unit) * 10 + 0.5) / 10;
-        return String.format(Locale.ROOT, value < 10 ? "%.1f %s" : "%.0f %s", value, units[unit]);
     }
 }

@@ -12,6 +12,8 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 
 /// The standard streams of a command. Text is UTF-8 in every locale.
@@ -27,6 +29,16 @@ record Terminal(InputStream in, PrintStream out, PrintStream err, Palette palett
     void printError(String line) {
         err.print(line + "\n");
         err.flush();
+    }
+
+    /// Whether the process's standard error is a terminal.
+    static boolean errorsGoToTerminal() {
+        try {
+            String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
+            return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /// Reads standard input to its end.
@@ -50,7 +62,7 @@ record Terminal(InputStream in, PrintStream out, PrintStream err, Palette palett
     String secret(String prompt) throws CommandFailure {
         Optional<Console> console = Optional.ofNullable(System.console()).filter(Console::isTerminal);
         if (console.isPresent()) {
-            char[] typed = console.get().readPassword(prompt);
+            char[] typed = console.get().readPassword("%s", prompt);
             return typed == null ? "" : new String(typed);
         }
         // `etcdctl ls | grep` has no console, although its input is a terminal.

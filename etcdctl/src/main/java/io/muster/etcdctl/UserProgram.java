@@ -57,7 +57,7 @@ final class UserProgram {
         return start(words, variables, Redirect.INHERIT);
     }
 
-    private static Process start(List<String> words, Map<String, String> variables, Redirect input)
+    static Process start(List<String> words, Map<String, String> variables, Redirect input)
             throws CommandFailure, InterruptedException {
         for (Map.Entry<String, String> variable : variables.entrySet()) {
             String unfit = whyUnfit(variable.getKey(), variable.getValue());

@@ -6,8 +6,13 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
+import io.muster.grpc.client.V3Channel.Unreachable;
+import io.muster.grpc.v3.MaintenanceGrpc;
+import io.muster.grpc.v3.StatusRequest;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
@@ -17,7 +22,15 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.net.URI;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// The way to one member of an etcd. It connects when it is needed.
 final class EtcdRoute implements AutoCloseable {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> HAS_LEADER =
+            Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private final URI endpoint;
     private final EtcdAccess access;
@@ -45,12 +60,62 @@ final class EtcdRoute implements AutoCloseable {
     ///
     /// @param token shows who calls; empty for nobody
     Channel channel(String token) {
-        if (token.isEmpty()) {
+        return channel(token, false);
+    }
+
+    Channel channel(String token, boolean requireLeader) {
+        if (token.isEmpty() && !requireLeader) {
             return connected();
         }
         Metadata headers = new Metadata();
-        headers.put(TOKEN, token);
+        if (!token.isEmpty()) {
+            headers.put(TOKEN, token);
+        }
+        if (requireLeader) {
+            headers.put(HAS_LEADER, "true");
+        }
         return ClientInterceptors.intercept(connected(), MetadataUtils.newAttachHeadersInterceptor(headers));
+    }
+
+    Optional<Unreachable> connect(Duration timeout) throws InterruptedException {
+        ManagedChannel attempt = connected();
+        long start = System.nanoTime();
+        while (true) {
+            ConnectivityState state = attempt.getState(true);
+            if (state == ConnectivityState.READY) {
+                return Optional.empty();
+            }
+            if (state == ConnectivityState.TRANSIENT_FAILURE || state == ConnectivityState.SHUTDOWN) {
+                return failure(attempt);
+            }
+            CountDownLatch changed = new CountDownLatch(1);
+            attempt.notifyWhenStateChanged(state, changed::countDown);
+            if (!changed.await(timeout.toNanos() - (System.nanoTime() - start), TimeUnit.NANOSECONDS)) {
+                return Optional.of(new Unreachable("i/o timeout", false));
+            }
+        }
+    }
+
+    // A channel reveals why it could not connect only by failing a call.
+    private Optional<Unreachable> failure(ManagedChannel failed) {
+        try {
+            var _ = ClientCalls.blockingUnaryCall(
+                    failed, MaintenanceGrpc.getStatusMethod(), options(), StatusRequest.getDefaultInstance());
+            return Optional.empty();
+        } catch (StatusRuntimeException e) {
+            String reason = String.valueOf(e.getStatus().getDescription());
+            for (Throwable cause = e.getStatus().getCause(); cause != null; cause = cause.getCause()) {
+                if (cause instanceof UnknownHostException) {
+                    return Optional.of(new Unreachable("no such host", false));
+                }
+                reason = Objects.requireNonNullElse(cause.getMessage(), reason);
+                if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
+                    // Netty appends the address.
+                    return Optional.of(new Unreachable(reason.split(":", 2)[0].toLowerCase(Locale.ROOT), false));
+                }
+            }
+            return Optional.of(new Unreachable(reason.lines().findFirst().orElse(""), true));
+        }
     }
 
     CallOptions options() {

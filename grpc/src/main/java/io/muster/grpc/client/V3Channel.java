@@ -1,20 +1,14 @@
 package io.muster.grpc.client;
 
 import com.google.protobuf.Message;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
-import io.muster.grpc.v3.AuthGrpc;
-import io.muster.grpc.v3.ClusterGrpc;
-import io.muster.grpc.v3.KVGrpc;
-import io.muster.grpc.v3.LeaseGrpc;
-import io.muster.grpc.v3.MaintenanceGrpc;
-import io.muster.grpc.v3.WatchGrpc;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +18,6 @@ import java.util.concurrent.TimeoutException;
 /// A connection to one member, for any method of the v3 API. Unlike [EtcdClient] it repeats nothing, and reports
 /// errors as they arrive. May be used from any thread.
 public final class V3Channel implements AutoCloseable {
-    private static final Map<Class<?>, io.grpc.MethodDescriptor<?, ?>> METHODS = methodsByRequest();
-
     private final EtcdRoute route;
     private final Duration timeout;
 
@@ -38,6 +30,18 @@ public final class V3Channel implements AutoCloseable {
         /// @param code gRPC's name, such as `UNAVAILABLE`; `OK` at the regular end of a stream
         record Status(String code, String text) implements Reply {}
     }
+
+    /// The settings of one call.
+    ///
+    /// @param token empty for none
+    /// @param requireLeader whether a member without a leader refuses the call at once
+    /// @param timeout for a unary call, or for sending on a stream
+    public record Options(String token, boolean requireLeader, Duration timeout) {}
+
+    /// Why there is no connection.
+    ///
+    /// @param accepted whether the member accepted a connection, but the TLS or HTTP/2 handshake failed
+    public record Unreachable(String reason, boolean accepted) {}
 
     /// A streaming call. One thread may write while another reads.
     public static final class Call implements AutoCloseable {
@@ -103,11 +107,24 @@ public final class V3Channel implements AutoCloseable {
                 new EtcdAccess.Limits(timeout, timeout, keepalive, keepalive)));
     }
 
+    /// Connects, unless there is a connection. After the timeout, the attempt continues in the background.
+    ///
+    /// @return empty once the connection is ready
+    public Optional<Unreachable> connect(Duration timeout) throws InterruptedException {
+        return route.connect(timeout);
+    }
+
     /// Calls the unary method that takes this type of request. The future never completes exceptionally.
     public CompletableFuture<Reply> call(Message request) {
+        return call(request, new Options("", false, timeout));
+    }
+
+    /// The same with other settings. For a streaming method, the reply is its first response.
+    public CompletableFuture<Reply> call(Message request, Options options) {
+        CallOptions deadline = CallOptions.DEFAULT.withDeadlineAfter(options.timeout());
         var reply = new CompletableFuture<Reply>();
         ClientCalls.asyncUnaryCall(
-                route.channel("").newCall(method(request), route.options()), request, new StreamObserver<>() {
+                channel(options).newCall(RequestMethods.of(request), deadline), request, new StreamObserver<>() {
                     @Override
                     public void onNext(Message response) {
                         reply.complete(new Reply.Response(response));
@@ -128,10 +145,18 @@ public final class V3Channel implements AutoCloseable {
 
     /// Opens the Watch or LeaseKeepAlive stream, and sends its first request.
     public Call open(Message request) throws InterruptedException {
-        Call call = new Call(
-                ClientCalls.blockingBidiStreamingCall(route.channel(""), method(request), io.grpc.CallOptions.DEFAULT),
-                timeout);
+        return open(request, new Options("", false, timeout));
+    }
+
+    /// The same with other settings, and also for the Snapshot stream.
+    public Call open(Message request, Options options) throws InterruptedException {
+        var method = RequestMethods.of(request);
+        var stream = ClientCalls.blockingBidiStreamingCall(channel(options), method, CallOptions.DEFAULT);
+        Call call = new Call(stream, options.timeout());
         call.send(request);
+        if (method.getType().clientSendsOneMessage() && !call.timedOut) {
+            stream.halfClose();
+        }
         return call;
     }
 
@@ -140,31 +165,12 @@ public final class V3Channel implements AutoCloseable {
         route.close();
     }
 
+    private Channel channel(Options options) {
+        return route.channel(options.token(), options.requireLeader());
+    }
+
     private static Reply status(Throwable fault) {
         io.grpc.Status status = io.grpc.Status.fromThrowable(fault);
         return new Reply.Status(status.getCode().name(), Objects.requireNonNullElse(status.getDescription(), ""));
-    }
-
-    @SuppressWarnings("unchecked") // all generated methods take and return messages
-    private static io.grpc.MethodDescriptor<Message, Message> method(Message request) {
-        return (io.grpc.MethodDescriptor<Message, Message>)
-                Objects.requireNonNull(METHODS.get(request.getClass()), "no method takes this request");
-    }
-
-    private static Map<Class<?>, io.grpc.MethodDescriptor<?, ?>> methodsByRequest() {
-        Map<Class<?>, io.grpc.MethodDescriptor<?, ?>> methods = new HashMap<>();
-        for (io.grpc.ServiceDescriptor service : List.of(
-                KVGrpc.getServiceDescriptor(),
-                WatchGrpc.getServiceDescriptor(),
-                LeaseGrpc.getServiceDescriptor(),
-                ClusterGrpc.getServiceDescriptor(),
-                MaintenanceGrpc.getServiceDescriptor(),
-                AuthGrpc.getServiceDescriptor())) {
-            for (io.grpc.MethodDescriptor<?, ?> method : service.getMethods()) {
-                var requests = (io.grpc.MethodDescriptor.ReflectableMarshaller<?>) method.getRequestMarshaller();
-                methods.put(requests.getMessageClass(), method);
-            }
-        }
-        return methods;
     }
 }

@@ -57,6 +57,11 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         return context(_ -> {});
     }
 
+    /// Creates a context that accepts any certificate of the other side.
+    public SSLContext unverifiedContext() throws UnusableTls {
+        return context(new TrustManager[] {new Credulous()});
+    }
+
     /// Creates a context that also applies this check to the other side's certificate.
     SSLContext context(ChainCheck check) throws UnusableTls {
         return context(new TrustManager[] {new CaTrustManager(trustedCas(), check)});

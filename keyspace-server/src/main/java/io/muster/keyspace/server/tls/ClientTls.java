@@ -1,11 +1,7 @@
 package io.muster.keyspace.server.tls;
 
-import java.net.Socket;
-import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -121,38 +117,12 @@ public final class ClientTls {
     }
 
     private SSLContext read() throws UnusableTls {
-        return believesAnybody ? files.context(new TrustManager[] {new Credulous()}) : files.context(rules::check);
+        return believesAnybody ? files.unverifiedContext() : files.context(rules::check);
     }
 
     // A new CRL needs a new context too, because resumed sessions are not verified again.
     private String stamp() {
         RevocationList crl = rules.crl();
         return files.stamp() + (crl == null ? "" : TlsFiles.stamp(crl.file()));
-    }
-
-    /// Checks nothing, not even the host name, which the runtime would check for a simpler trust manager.
-    private static final class Credulous extends X509ExtendedTrustManager {
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
-
-        @Override
-        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
-
-        @Override
-        public X509Certificate[] getAcceptedIssuers() {
-            return new X509Certificate[0];
-        }
     }
 }

@@ -1,13 +1,13 @@
-package io.muster.etcdctl;
+package io.muster.etcdctl.v3;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /// The `table` output of etcdctl 3: centred headings and right-aligned cells.
-final class V3Table {
+public final class V3Table {
     private V3Table() {}
 
-    static String of(List<String> heads, List<List<String>> rows) {
+    public static String of(List<String> heads, List<List<String>> rows) {
         List<Integer> widths = new ArrayList<>();
         StringBuilder rule = new StringBuilder("+");
         StringBuilder head = new StringBuilder("|");

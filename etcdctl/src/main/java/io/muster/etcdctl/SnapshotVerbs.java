@@ -1,0 +1,107 @@
+package io.muster.etcdctl;
+
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.line.Arguments;
+import io.muster.etcdctl.line.Flag;
+import io.muster.etcdctl.v3.Invocation;
+import io.muster.etcdctl.v3.Printer.Format;
+import io.muster.etcdctl.v3.V3Command;
+import io.muster.etcdctl.v3.V3Options;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// The arguments of the `snapshot` commands.
+final class SnapshotVerbs {
+    private static final Flag DATA_DIR = Flag.text("data-dir", "data directory (default NAME.etcd)");
+    private static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory");
+    private static final Flag NAME = Flag.text("name", "member name").withDefault("default");
+    private static final Flag CLUSTER = Flag.text("initial-cluster", "initial members of the new cluster")
+            .withDefault("default=http://localhost:2380");
+    private static final Flag TOKEN =
+            Flag.text("initial-cluster-token", "token of the new cluster").withDefault("etcd-cluster");
+    private static final Flag PEER_URLS =
+            Flag.text("initial-advertise-peer-urls", "peer URLs of the member").withDefault("http://localhost:2380");
+    private static final Flag SKIP_HASH = Flag.toggle("skip-hash-check", "ignored; the checksum is always verified");
+    private static final Flag BUMP = Flag.number(
+                    "bump-revision", "increase the index by exactly this; if omitted, beyond all indexes used before")
+            .withDefault("");
+    private static final Flag MARK_COMPACTED =
+            Flag.toggle("mark-compacted", "watches from earlier indexes fail; implied by any increase");
+    private static final Flag MAP_SIZE = Flag.number("initial-memory-map-size", "ignored; accepted for compatibility");
+
+    private SnapshotVerbs() {}
+
+    static V3Command group(Terminal terminal) {
+        return V3Command.group(
+                "snapshot", "save, inspect and restore snapshots", save(terminal), status(terminal), restore(terminal));
+    }
+
+    static V3Command save(Terminal terminal) {
+        return V3Command.leaf("save", "save a snapshot of all keys", "<file>", List.of(), run -> save(run, terminal))
+                .printingText();
+    }
+
+    static V3Command status(Terminal terminal) {
+        return V3Command.leaf(
+                        "status",
+                        "print a summary of a snapshot",
+                        "<file>",
+                        List.of(),
+                        run -> SnapshotCommands.status(
+                                file(run, "status"), run.line().text(V3Options.WRITE_OUT), terminal))
+                .printing(Format.SIMPLE, Format.JSON, Format.TABLE, Format.FIELDS);
+    }
+
+    static V3Command restore(Terminal terminal) {
+        return V3Command.leaf(
+                        "restore",
+                        "create a data directory for a new cluster's member",
+                        "<file>",
+                        List.of(
+                                DATA_DIR,
+                                WAL_DIR,
+                                NAME,
+                                CLUSTER,
+                                TOKEN,
+                                PEER_URLS,
+                                SKIP_HASH,
+                                BUMP,
+                                MARK_COMPACTED,
+                                MAP_SIZE),
+                        run -> restore(run.line(), file(run, "restore"), terminal))
+                .printingText();
+    }
+
+    private static String file(Invocation run, String command) throws CommandFailure {
+        run.expect(1, 1, "snapshot " + command + " expects one argument: the snapshot's file");
+        return run.words().getFirst();
+    }
+
+    private static ExitCode save(Invocation run, Terminal terminal) throws CommandFailure {
+        String file = file(run, "save");
+        List<String> endpoints = run.options().endpoints();
+        if (endpoints.size() > 1) {
+            throw Invocation.usage("snapshot must be requested to one selected node, not multiple ["
+                    + String.join(" ", endpoints) + "]");
+        }
+        return SnapshotCommands.save(run.options().cluster(endpoints), file, terminal);
+    }
+
+    private static ExitCode restore(Arguments line, String file, Terminal terminal) throws CommandFailure {
+        String dataDir = line.text(DATA_DIR).isEmpty() ? line.text(NAME) + ".etcd" : line.text(DATA_DIR);
+        OptionalLong bump = line.isGiven(BUMP) ? OptionalLong.of(line.number(BUMP)) : OptionalLong.empty();
+        if (line.isSet(MARK_COMPACTED) && bump.equals(OptionalLong.of(0))) {
+            throw Invocation.usage("--mark-compacted contradicts --bump-revision 0; omit one of them");
+        }
+        return SnapshotCommands.restore(
+                file,
+                line.text(NAME),
+                line.text(CLUSTER),
+                line.text(TOKEN),
+                List.of(line.text(PEER_URLS).split(",", -1)),
+                bump,
+                DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)),
+                terminal);
+    }
+}

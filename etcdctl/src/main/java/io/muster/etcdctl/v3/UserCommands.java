@@ -1,0 +1,213 @@
+package io.muster.etcdctl.v3;
+
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.grpc.v3.AuthDisableRequest;
+import io.muster.grpc.v3.AuthDisableResponse;
+import io.muster.grpc.v3.AuthEnableRequest;
+import io.muster.grpc.v3.AuthEnableResponse;
+import io.muster.grpc.v3.AuthRoleAddRequest;
+import io.muster.grpc.v3.AuthRoleAddResponse;
+import io.muster.grpc.v3.AuthStatusRequest;
+import io.muster.grpc.v3.AuthStatusResponse;
+import io.muster.grpc.v3.AuthUserAddRequest;
+import io.muster.grpc.v3.AuthUserAddResponse;
+import io.muster.grpc.v3.AuthUserChangePasswordRequest;
+import io.muster.grpc.v3.AuthUserChangePasswordResponse;
+import io.muster.grpc.v3.AuthUserDeleteRequest;
+import io.muster.grpc.v3.AuthUserDeleteResponse;
+import io.muster.grpc.v3.AuthUserGetRequest;
+import io.muster.grpc.v3.AuthUserGetResponse;
+import io.muster.grpc.v3.AuthUserGrantRoleRequest;
+import io.muster.grpc.v3.AuthUserGrantRoleResponse;
+import io.muster.grpc.v3.AuthUserListRequest;
+import io.muster.grpc.v3.AuthUserListResponse;
+import io.muster.grpc.v3.AuthUserRevokeRoleRequest;
+import io.muster.grpc.v3.AuthUserRevokeRoleResponse;
+import io.muster.grpc.v3.ResponseHeader;
+import io.muster.grpc.v3.UserAddOptions;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/// The `user` and `auth` commands.
+final class UserCommands {
+    private UserCommands() {}
+
+    static ExitCode add(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        String name = name(run, "user add command requires user name as its argument");
+        V3Client client = run.client();
+        boolean none = run.line().isSet(StandardCommands.NO_PASSWORD);
+        String password = GoText.requireText(run.line().text(StandardCommands.NEW_PASSWORD), "the password");
+        int colon = name.indexOf(':');
+        if (none && !password.isEmpty()) {
+            throw Invocation.usage("--no-password contradicts --new-user-password; omit one of them");
+        }
+        if (!none && password.isEmpty()) {
+            if (colon == 0) {
+                throw Invocation.usage("empty user name is not allowed");
+            }
+            password = colon < 0 ? readPassword(run, name) : name.substring(colon + 1);
+            name = colon < 0 ? name : name.substring(0, colon);
+        }
+        var request = AuthUserAddRequest.newBuilder()
+                .setName(name)
+                .setPassword(password)
+                .setOptions(UserAddOptions.newBuilder().setNoPassword(none));
+        var response = client.call(request.build(), AuthUserAddResponse.class);
+        run.printer().confirmation(response, response.getHeader(), "User " + name + " created");
+        return ExitCode.OK;
+    }
+
+    static ExitCode delete(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        String name = name(run, "user delete command requires user name as its argument");
+        var request = AuthUserDeleteRequest.newBuilder().setName(name);
+        var response = run.client().call(request.build(), AuthUserDeleteResponse.class);
+        run.printer().confirmation(response, response.getHeader(), "User " + name + " deleted");
+        return ExitCode.OK;
+    }
+
+    static ExitCode get(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        String name = name(run, "user get command requires user name as its argument");
+        var user =
+                run.client().call(AuthUserGetRequest.newBuilder().setName(name).build(), AuthUserGetResponse.class);
+        Printer out = run.printer();
+        if (run.line().isSet(StandardCommands.DETAIL)) {
+            out.line("User: " + name);
+            for (String role : user.getRolesList()) {
+                out.line("");
+                RoleCommands.show(run, role);
+            }
+            return ExitCode.OK;
+        }
+        String roles = user.getRolesList().stream().map(role -> " " + role).collect(Collectors.joining());
+        out.response(
+                user,
+                () -> out.line("User: " + name + "\nRoles:" + roles),
+                () -> names(out, user.getHeader(), "Roles", user.getRolesList()));
+        return ExitCode.OK;
+    }
+
+    static ExitCode list(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        run.expect(0, 0, "user list command requires no arguments");
+        var list = run.client().call(AuthUserListRequest.getDefaultInstance(), AuthUserListResponse.class);
+        Printer out = run.printer();
+        out.response(
+                list,
+                () -> list.getUsersList().forEach(out::line),
+                () -> names(out, list.getHeader(), "Users", list.getUsersList()));
+        return ExitCode.OK;
+    }
+
+    static ExitCode passwd(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        String name = name(run, "user passwd command requires user name as its argument");
+        V3Client client = run.client();
+        var request = AuthUserChangePasswordRequest.newBuilder().setName(name).setPassword(readPassword(run, name));
+        var response = client.call(request.build(), AuthUserChangePasswordResponse.class);
+        run.printer().confirmation(response, response.getHeader(), "Password updated");
+        return ExitCode.OK;
+    }
+
+    static ExitCode grantRole(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        run.expect(2, 2, "user grant command requires user name and role name as its argument");
+        var request =
+                AuthUserGrantRoleRequest.newBuilder().setUser(text(run, 0)).setRole(text(run, 1));
+        var response = run.client().call(request.build(), AuthUserGrantRoleResponse.class);
+        String text = "Role " + request.getRole() + " is granted to user " + request.getUser();
+        run.printer().confirmation(response, response.getHeader(), text);
+        return ExitCode.OK;
+    }
+
+    static ExitCode revokeRole(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        run.expect(2, 2, "user revoke-role requires user name and role name as its argument");
+        var request =
+                AuthUserRevokeRoleRequest.newBuilder().setName(text(run, 0)).setRole(text(run, 1));
+        var response = run.client().call(request.build(), AuthUserRevokeRoleResponse.class);
+        String text = "Role " + request.getRole() + " is revoked from user " + request.getName();
+        run.printer().confirmation(response, response.getHeader(), text);
+        return ExitCode.OK;
+    }
+
+    /// Gives the user `root` its role if it lacks it.
+    static ExitCode enableAuth(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        run.expect(0, 0, "auth enable command does not accept any arguments");
+        V3Client client = run.client();
+        try {
+            client.call(AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.class);
+        } catch (CallFailure e) {
+            if (!e.is("etcdserver: root user does not have root role")) {
+                throw e;
+            }
+            grantRoot(client);
+            client.call(AuthEnableRequest.getDefaultInstance(), AuthEnableResponse.class);
+        }
+        run.printer().line("Authentication Enabled");
+        return ExitCode.OK;
+    }
+
+    static ExitCode disableAuth(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        run.expect(0, 0, "auth disable command does not accept any arguments");
+        run.client().call(AuthDisableRequest.getDefaultInstance(), AuthDisableResponse.class);
+        run.printer().line("Authentication Disabled");
+        return ExitCode.OK;
+    }
+
+    static ExitCode authStatus(Invocation run) throws CommandFailure, CallFailure, InterruptedException {
+        run.expect(0, 0, "auth status command does not accept any arguments");
+        var status = run.client().call(AuthStatusRequest.getDefaultInstance(), AuthStatusResponse.class);
+        Printer out = run.printer();
+        out.response(
+                status,
+                () -> out.line("Authentication Status: " + status.getEnabled() + "\nAuthRevision: "
+                        + status.getAuthRevision()),
+                () -> {
+                    out.header(status.getHeader());
+                    out.field("Enabled", status.getEnabled());
+                    out.unsigned("AuthRevision", status.getAuthRevision());
+                });
+        return ExitCode.OK;
+    }
+
+    /// The only argument, which names a user or role.
+    static String name(Invocation run, String missing) throws CommandFailure {
+        run.expect(1, 1, missing);
+        return text(run, 0);
+    }
+
+    static String text(Invocation run, int position) throws CommandFailure {
+        return GoText.requireText(run.words().get(position), "names and passwords");
+    }
+
+    static void names(Printer out, ResponseHeader header, String field, List<String> names) {
+        out.header(header);
+        out.line("\"" + field + "\" :"
+                + names.stream().map(name -> " " + GoText.quote(name)).collect(Collectors.joining()));
+    }
+
+    private static void grantRoot(V3Client client) throws CallFailure, InterruptedException {
+        try {
+            client.call(AuthRoleAddRequest.newBuilder().setName("root").build(), AuthRoleAddResponse.class);
+        } catch (CallFailure e) {
+            if (!e.is("etcdserver: role name already exists")) {
+                throw e;
+            }
+        }
+        var grant = AuthUserGrantRoleRequest.newBuilder().setUser("root").setRole("root");
+        client.call(grant.build(), AuthUserGrantRoleResponse.class);
+    }
+
+    private static String readPassword(Invocation run, String name) throws CommandFailure {
+        Host host = run.host();
+        boolean ask = run.line().isSet(StandardCommands.ASK_PASSWORD);
+        String password = ask
+                ? host.secret("Password of " + name + ": ")
+                : Objects.requireNonNullElse(GoText.readLine(host.in()), "").strip();
+        if (password.isEmpty()) {
+            throw Invocation.usage("empty password");
+        }
+        if (ask && !password.equals(host.secret("Type password of " + name + " again for confirmation: "))) {
+            throw Invocation.usage("given passwords are different");
+        }
+        return GoText.requireText(password, "the password");
+    }
+}

@@ -1,0 +1,200 @@
+package io.muster.etcdctl.v3;
+
+import io.muster.etcdctl.cluster.Cluster;
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.Credentials;
+import io.muster.etcdctl.cluster.Endpoint;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.cluster.TlsOptions;
+import io.muster.etcdctl.line.Arguments;
+import io.muster.etcdctl.line.Flag;
+import io.muster.grpc.client.EtcdAccess;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The global options of etcdctl 3, completed from their variables.
+public final class V3Options {
+    public static final Flag WRITE_OUT = Flag.text(
+                    "write-out", "output format: simple, json, table, fields or protobuf")
+            .withLetter("w")
+            .withDefault("simple");
+    static final Flag HEX =
+            Flag.toggle("hex", "print keys and values, and IDs in the JSON member list, in hexadecimal");
+    private static final Flag ENDPOINTS = Flag.list("endpoints", "comma-separated client URLs; one for snapshot save")
+            .withDefault("127.0.0.1:2379");
+    private static final Flag DISCOVERY_SRV = Flag.text("discovery-srv", "domain to query for endpoint SRV records")
+            .withLetter("d");
+    private static final Flag SRV_NAME = Flag.text("discovery-srv-name", "suffix of the SRV service name");
+    private static final Flag INSECURE_DISCOVERY = Flag.toggle(
+                    "insecure-discovery", "if false, SRV records without TLS are skipped")
+            .withDefault("true");
+    private static final Flag USER = Flag.text("user", "user[:password]; prompts for the password if omitted");
+    private static final Flag PASSWORD = Flag.text("password", "password; --user is then only the name");
+    private static final Flag CERT = Flag.text("cert", "PEM client certificate for TLS");
+    private static final Flag KEY = Flag.text("key", "PEM client key; may be the certificate file");
+    private static final Flag CA_CERT = Flag.text("cacert", "PEM CA bundle that verifies server certificates");
+    private static final Flag INSECURE = Flag.toggle(
+                    "insecure-transport", "if false, endpoints without a scheme use TLS")
+            .withDefault("true");
+    private static final Flag SKIP_VERIFY =
+            Flag.toggle("insecure-skip-tls-verify", "accept any server certificate; for tests only");
+    private static final Flag DIAL_TIMEOUT = Flag.duration("dial-timeout", "2s", "connection timeout per endpoint");
+    private static final Flag COMMAND_TIMEOUT = Flag.duration("command-timeout", "5s", "request timeout");
+    private static final Flag KEEPALIVE_TIME =
+            Flag.duration("keepalive-time", "2s", "silence before a connection is pinged; at least 10s is used");
+    private static final Flag KEEPALIVE_TIMEOUT =
+            Flag.duration("keepalive-timeout", "6s", "timeout for the response to a ping");
+    private static final Flag DEBUG = Flag.toggle("debug", "print each request's type and endpoint");
+
+    // Sums of timeouts must fit in nanoseconds, and a connection timeout in an int of milliseconds.
+    private static final Duration LONGEST = Duration.ofDays(20);
+
+    public static final List<Flag> FLAGS = List.of(
+            ENDPOINTS,
+            DISCOVERY_SRV,
+            SRV_NAME,
+            INSECURE_DISCOVERY,
+            WRITE_OUT,
+            HEX,
+            USER,
+            PASSWORD,
+            CERT,
+            KEY,
+            CA_CERT,
+            INSECURE,
+            SKIP_VERIFY,
+            DIAL_TIMEOUT,
+            COMMAND_TIMEOUT,
+            KEEPALIVE_TIME,
+            KEEPALIVE_TIMEOUT,
+            DEBUG);
+
+    private final Arguments line;
+    private final Host host;
+    private final TlsOptions tls;
+    private final @Nullable Credentials credentials;
+    private final List<String> endpoints = new ArrayList<>();
+
+    V3Options(Arguments line, Host host) throws CommandFailure {
+        this.line = line;
+        this.host = host;
+        if (line.text(CERT).isEmpty() != line.text(KEY).isEmpty()) {
+            throw Invocation.usage("--cert and --key go together: give both or none");
+        }
+        this.tls = new TlsOptions(line.text(CERT), line.text(KEY), line.text(CA_CERT), !line.isSet(SKIP_VERIFY));
+        this.credentials = readCredentials();
+        String domain = line.text(DISCOVERY_SRV);
+        if (domain.isEmpty()) {
+            for (String url : line.text(ENDPOINTS).split(",", -1)) {
+                endpoints.add(url.strip());
+            }
+        } else {
+            for (Endpoint found : host.discover(domain, line.text(SRV_NAME), line.isSet(INSECURE_DISCOVERY))) {
+                endpoints.add(found.url());
+            }
+        }
+    }
+
+    /// The endpoints as the user wrote them.
+    public List<String> endpoints() {
+        return List.copyOf(endpoints);
+    }
+
+    public Duration commandTimeout() {
+        return timeout(COMMAND_TIMEOUT);
+    }
+
+    /// Whether the user chose the command timeout.
+    public boolean hasCommandTimeout() {
+        return line.isGiven(COMMAND_TIMEOUT);
+    }
+
+    /// An HTTP client with the same TLS settings and credentials.
+    public Cluster cluster(List<String> urls) throws CommandFailure {
+        return cluster(urls, credentials);
+    }
+
+    /// The same with other credentials.
+    public Cluster cluster(List<String> urls, @Nullable Credentials user) throws CommandFailure {
+        List<Endpoint> parsed = new ArrayList<>();
+        for (String url : urls) {
+            parsed.add(endpoint(url));
+        }
+        // With several endpoints, one that hangs must leave time for the others.
+        Duration total = commandTimeout().plus(dialTimeout());
+        return new Cluster(
+                parsed,
+                urls.size() == 1 ? total : dialTimeout(),
+                tls,
+                total,
+                user,
+                (request, endpoint) -> debug("cURL Command: " + request.asCurl(endpoint)));
+    }
+
+    Endpoint endpoint(String url) throws CommandFailure {
+        boolean secure = !line.text(CERT).isEmpty() || !line.text(CA_CERT).isEmpty() || !line.isSet(INSECURE);
+        try {
+            return Endpoint.parse(url.contains("://") ? url : (secure ? "https://" : "http://") + url);
+        } catch (IllegalArgumentException e) {
+            throw Invocation.usage(String.valueOf(e.getMessage()).replace("--username", "--user"));
+        }
+    }
+
+    TlsOptions tls() {
+        return tls;
+    }
+
+    @Nullable
+    Credentials credentials() {
+        return credentials;
+    }
+
+    Duration dialTimeout() {
+        return timeout(DIAL_TIMEOUT);
+    }
+
+    EtcdAccess.Limits limits() {
+        Duration connect = dialTimeout().plus(commandTimeout());
+        return new EtcdAccess.Limits(
+                connect.compareTo(LONGEST) < 0 ? connect : LONGEST,
+                commandTimeout(),
+                timeout(KEEPALIVE_TIME),
+                timeout(KEEPALIVE_TIMEOUT));
+    }
+
+    void debug(String text) {
+        if (line.isSet(DEBUG)) {
+            host.printError(text);
+        }
+    }
+
+    // Zero means no limit.
+    private Duration timeout(Flag flag) {
+        Duration given = line.duration(flag);
+        return given.isZero() || given.compareTo(LONGEST) > 0
+                ? LONGEST
+                : given.toMillis() == 0 ? Duration.ofMillis(1) : given;
+    }
+
+    private @Nullable Credentials readCredentials() throws CommandFailure {
+        String user = GoText.requireText(line.text(USER), "--user");
+        String password = GoText.requireText(line.text(PASSWORD), "--password");
+        int colon = user.indexOf(':');
+        if (user.isEmpty()) {
+            return null;
+        }
+        if (password.isEmpty() && colon >= 0) {
+            return new Credentials(user.substring(0, colon), user.substring(colon + 1));
+        }
+        password = password.isEmpty() ? host.secret("Password: ") : password;
+        if (password.isEmpty()) {
+            throw Invocation.failure(
+                    ExitCode.BAD_ARGUMENTS,
+                    "no password for '" + user + "': give --user " + user
+                            + ":password, or the password on standard input");
+        }
+        return new Credentials(user, password);
+    }
+}

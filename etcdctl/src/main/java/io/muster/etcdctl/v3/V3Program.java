@@ -1,0 +1,229 @@
+package io.muster.etcdctl.v3;
+
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.line.Arguments;
+import io.muster.etcdctl.line.Arguments.BadFlag;
+import io.muster.etcdctl.line.Flag;
+import io.muster.etcdctl.v3.Printer.Format;
+import io.muster.flags.FlagScanner;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// Finds and runs the command of a line. Options may stand anywhere before `--`.
+public final class V3Program {
+    private static final Flag HELP = Flag.toggle("help", "show help").withLetter("h");
+
+    private final String name;
+    private final V3Command.Group root;
+    private final List<Flag> globals;
+    private final Host host;
+
+    /// The command that a line names.
+    ///
+    /// @param path its full name, without the program's
+    /// @param unknown the word that names no command of the group; null if there is none
+    /// @param abbreviated whether a name was only begun
+    /// @param rest the line without the command's name
+    private record Found(
+            V3Command command, String path, @Nullable String unknown, boolean abbreviated, List<String> rest) {
+        boolean isExact() {
+            return !path.isEmpty() && unknown == null && !abbreviated;
+        }
+    }
+
+    /// @param summary the first line of the help
+    /// @param globals the options of all commands, each of which has an `ETCDCTL_*` variable
+    public V3Program(String name, String summary, List<V3Command> commands, List<Flag> globals, Host host) {
+        this.name = name;
+        this.root = new V3Command.Group(name, summary, commands);
+        this.globals = globals;
+        this.host = host;
+    }
+
+    /// Whether these words are the full name of a command or group. A typo in a v2 line must not run as an
+    /// abbreviation.
+    public boolean knows(List<String> words) {
+        return find(words).isExact();
+    }
+
+    /// Whether a line names a command in full, and that command has the option that v2 rejects.
+    public boolean accepts(List<String> args, String rejected) {
+        Found found = find(args);
+        List<Flag> flags = flags(found.command());
+        try {
+            var _ = parse(flags, found.rest());
+            return found.isExact();
+        } catch (BadFlag e) {
+            // The v3 error is the useful one if the fault lies elsewhere.
+            FlagScanner option = new FlagScanner(List.of(rejected));
+            return found.isExact()
+                    && option.next()
+                    && option.name().length() > 1
+                    && named(flags, option.name()) != null;
+        }
+    }
+
+    public ExitCode run(List<String> args) throws CommandFailure, InterruptedException {
+        Found found = find(args);
+        if ("help".equals(found.unknown())) {
+            List<String> topic = new ArrayList<>(args);
+            topic.remove("help");
+            topic.addFirst("--help");
+            return run(topic);
+        }
+        String path = (name + " " + found.path()).strip();
+        if (found.unknown() != null) {
+            throw Invocation.failure(
+                    ExitCode.BAD_ARGUMENTS,
+                    "unknown command \"" + found.unknown() + "\" for \"" + path + "\"\n" + advice(path));
+        }
+        Arguments line;
+        try {
+            line = parse(flags(found.command()), found.rest()).after(variables());
+        } catch (BadFlag e) {
+            throw Invocation.failure(ExitCode.BAD_ARGUMENTS, describe(e) + "\n" + advice(path));
+        }
+        if (line.isSet(HELP) || !(found.command() instanceof V3Command.Leaf leaf)) {
+            host.out().print(V3Help.of(name, found.path(), found.command(), globals));
+            return ExitCode.OK;
+        }
+        try (Invocation run = new Invocation(line, found.rest(), format(line, leaf), host)) {
+            return leaf.action().run(run);
+        } catch (CallFailure e) {
+            throw e.asFailure();
+        } catch (InvalidPathException e) {
+            throw Invocation.usage("the file name " + GoText.quote(e.getInput()) + " is not UTF-8 text");
+        }
+    }
+
+    /// Parses flags and words. A value may follow its letter directly, as in `-wjson`.
+    static Arguments parse(List<Flag> flags, List<String> words) throws BadFlag {
+        List<String> separated = new ArrayList<>(words);
+        FlagScanner scanner = new FlagScanner(words);
+        for (int i = 0; scanner.next() && !scanner.isTerminator(); i++) {
+            String word = scanner.argument();
+            if (takesNextWord(scanner, flags)) {
+                var _ = scanner.value(false);
+                i++;
+            } else if (!scanner.isOperand() && named(flags, scanner.name()) == null) {
+                Flag letter = named(flags, word.substring(1, 2));
+                if (letter != null && letter.kind() != Flag.Kind.SWITCH) {
+                    separated.set(i, word.substring(0, 2) + "=" + word.substring(2));
+                }
+            }
+        }
+        return Arguments.everywhere(flags, separated);
+    }
+
+    static String describe(BadFlag fault) {
+        String message = String.valueOf(fault.getMessage());
+        return message.startsWith("unknown option")
+                ? "unknown flag: " + fault.word().split("=", 2)[0]
+                : message;
+    }
+
+    static String variable(Flag flag) {
+        return "ETCDCTL_" + flag.name().replace('-', '_').toUpperCase(Locale.ROOT);
+    }
+
+    private String advice(String path) {
+        return "Run '" + (name.equals("etcdctl") ? "ETCDCTL_API=3 " : "") + path + " --help' for usage"
+                + (name.equals("etcdctl") ? "; the v2 commands need ETCDCTL_API=2." : ".");
+    }
+
+    private Found find(List<String> args) {
+        List<Flag> flags = flags(root);
+        List<String> rest = new ArrayList<>();
+        V3Command command = root;
+        String path = "";
+        boolean abbreviated = false;
+        FlagScanner scanner = new FlagScanner(args);
+        int i = 0;
+        for (; command instanceof V3Command.Group group && scanner.next() && !scanner.isTerminator(); i++) {
+            if (!scanner.isOperand()) {
+                rest.add(scanner.argument());
+                if (takesNextWord(scanner, flags) && scanner.next()) {
+                    rest.add(args.get(++i));
+                }
+                continue;
+            }
+            String word = scanner.argument();
+            V3Command next = match(group, word);
+            if (next == null) {
+                return new Found(command, path, word, abbreviated, rest);
+            }
+            // etcd's documentation uses this abbreviation.
+            abbreviated |= !next.name().equals(word) && !word.equals("compact");
+            path = (path + " " + next.name()).strip();
+            command = next;
+        }
+        rest.addAll(args.subList(i, args.size()));
+        return new Found(command, path, null, abbreviated, rest);
+    }
+
+    // As in etcdctl, any unambiguous beginning names a command.
+    private static @Nullable V3Command match(V3Command.Group group, String word) {
+        List<V3Command> begun = new ArrayList<>();
+        for (V3Command command : group.commands()) {
+            if (command.name().equals(word)) {
+                return command;
+            }
+            if (command.name().startsWith(word)) {
+                begun.add(command);
+            }
+        }
+        return begun.size() == 1 ? begun.getFirst() : null;
+    }
+
+    private static boolean takesNextWord(FlagScanner scanner, List<Flag> flags) {
+        Flag flag = named(flags, scanner.name());
+        return flag != null && flag.kind() != Flag.Kind.SWITCH && scanner.flag().equals(scanner.argument());
+    }
+
+    private static @Nullable Flag named(List<Flag> flags, String name) {
+        for (Flag flag : flags) {
+            if (flag.names().contains(name)) {
+                return flag;
+            }
+        }
+        return null;
+    }
+
+    private List<Flag> flags(V3Command command) {
+        List<Flag> flags = new ArrayList<>(command.allFlags());
+        flags.addAll(globals);
+        flags.add(HELP);
+        return flags;
+    }
+
+    private Arguments variables() throws BadFlag {
+        List<String> words = new ArrayList<>();
+        for (Flag flag : globals) {
+            String value = host.variable(variable(flag));
+            if (!value.isEmpty()) {
+                words.add("--" + flag.name() + "=" + value);
+            }
+        }
+        return Arguments.everywhere(globals, words);
+    }
+
+    // Checked first, so that a write is not followed by an error.
+    private static Format format(Arguments line, V3Command.Leaf leaf) throws CommandFailure {
+        String name = line.text(V3Options.WRITE_OUT);
+        for (Format format : Format.values()) {
+            if (format.name().toLowerCase(Locale.ROOT).equals(name)) {
+                if (!leaf.formats().contains(format)) {
+                    throw Invocation.failure(Invocation.BAD_FEATURE, name + " not supported as output format");
+                }
+                return format;
+            }
+        }
+        throw Invocation.failure(
+                Invocation.BAD_FEATURE,
+                "unsupported output format " + GoText.quote(name) + "; use simple, json, table, fields or protobuf");
+    }
+}
