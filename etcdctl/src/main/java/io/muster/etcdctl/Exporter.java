@@ -87,7 +87,7 @@ record Exporter(Cluster cluster, Terminal terminal) {
     }
 
     // The server writes an invalid byte as an escape sequence, and a real U+FFFD as itself.
-    private static boolean hasReplacedByte(byte[] json) {
+    static boolean hasReplacedByte(byte[] json) {
         for (int i = 0; i + REPLACED_BYTE.length <= json.length; i += json[i] == '\\' ? 2 : 1) {
             if (json[i] == '\\'
                     && Arrays.equals(json, i, i + REPLACED_BYTE.length, REPLACED_BYTE, 0, REPLACED_BYTE.length)) {

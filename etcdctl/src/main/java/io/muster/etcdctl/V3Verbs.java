@@ -24,6 +24,7 @@ final class V3Verbs {
     static List<V3Command> all(Terminal terminal) {
         List<V3Command> commands = new ArrayList<>(StandardCommands.all());
         commands.add(SnapshotVerbs.group(terminal));
+        commands.add(MigrateVerb.command());
         commands.add(V3Command.leaf(
                         "completion",
                         "print a shell completion script for commands, options and keys",
