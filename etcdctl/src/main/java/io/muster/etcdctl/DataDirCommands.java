@@ -42,11 +42,12 @@ final class DataDirCommands {
                     from.data(),
                     from.wal(),
                     to.data(),
+                    terminal::printError,
                     (read, v3) -> begin(NewCluster.alone(read), to, read.image(), v3, OptionalLong.empty()));
             warnOfV3(backup);
             backup.closedBecause()
                     .ifPresent(reason -> terminal.printError(
-                            "Warning: a start on the backup needs --enable-v2=true, because " + reason));
+                            "Warning: the backup serves the v2 API only with --enable-v2=true, because " + reason));
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);

@@ -95,6 +95,7 @@ final class FileVerbs {
                 return new Subcommand.Survey(keys);
             }
             commands.warnOfV3(keys.backup());
+            keys.omitted().ifPresent(terminal::printError);
             return new Subcommand.Import(keyAt(line, 0), keys.subtree(Instant.now()), false);
         }
         String snap = line.text(SNAP);

@@ -19,7 +19,11 @@ record Following(
     /// Returns when the old member has stopped and its directory is taken over.
     ExitCode run() throws IOException, CommandFailure, InterruptedException {
         OldMember member = OldMember.follow(from.data(), from.wal());
-        warn(member);
+        String v3 = member.v3();
+        if (!v3.isEmpty()) {
+            terminal.printLine(
+                    from.data() + " holds " + v3 + "; it is not compared, and is imported once etcd has stopped");
+        }
         if (server != null) {
             server.checkCluster(member.clusterId());
         }
@@ -40,10 +44,6 @@ record Following(
             }
         } while (!takeOver(member));
         return ExitCode.OK;
-    }
-
-    private void warn(OldMember member) throws IOException {
-        member.warnings().forEach(warning -> terminal.printError("Warning: " + warning));
     }
 
     private static String compare(OldMember member, OldServer server) throws IOException, InterruptedException {
@@ -76,7 +76,7 @@ record Following(
     private boolean takeOver(OldMember member) throws IOException, InterruptedException {
         StoreImage image = member.image();
         try (var _ = new InterruptCleanup()) {
-            if (!member.takeOver()) {
+            if (!member.takeOver(terminal::printLine)) {
                 terminal.printLine("the old etcd was started again, so following goes on");
                 return false;
             }
@@ -86,8 +86,12 @@ record Following(
             }
             throw e;
         }
-        warn(member);
+        member.closedBecause()
+                .ifPresent(
+                        reason -> terminal.printError("Warning: the v2 API needs --enable-v2=true, because " + reason));
+        String v3 = member.v3();
         terminal.printLine("took over " + image.root().size() + " keys at index " + image.index()
+                + (v3.isEmpty() ? "" : " and " + v3)
                 + "; go on with the flags of the old etcd: etcd --data-dir " + from.data()
                 + (from.wal() == null ? "" : " --wal-dir " + from.wal()) + " ...");
         return true;

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The keys in the data directory of a member, including hidden ones.
@@ -27,13 +28,19 @@ record StoredKeys(Path dataDir, Backup backup) {
                         image.members().present().values().stream()
                                 .map(StoredKeys::name)
                                 .toList()));
+        omitted().ifPresent(line -> text.append(line + "\n"));
         backup.v3Warning().ifPresent(warning -> text.append("Warning: " + warning + ".\n"));
         backup.closedBecause()
-                .ifPresent(reason -> text.append("A start needs --enable-v2=true, because " + reason + ".\n"));
+                .ifPresent(reason -> text.append("The v2 API needs --enable-v2=true, because " + reason + ".\n"));
         return text.append("etcd --data-dir " + dataDir + " continues with ")
                 .append(backup.v3Warning().isPresent() ? "the v2 data only.\n" : "all of this.\n")
                 .append("An import sets the keys only, and they get new indices.\n")
                 .toString();
+    }
+
+    /// The warning that an import leaves out etcd's v3 data.
+    Optional<String> omitted() {
+        return backup.importedV3().map(v3 -> "Warning: an import copies only v2 keys. etcd stored " + v3 + " here.");
     }
 
     /// The keys as an import takes them. Those that have expired are left out.

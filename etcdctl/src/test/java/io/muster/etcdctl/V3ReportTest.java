@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.server.OldData;
+import io.muster.keyspace.server.etcd.Takeover;
+import io.muster.keyspace.server.log.DataSettings;
+import io.muster.keyspace.server.log.Retention;
 import io.muster.testing.Eventually;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Every command that reads etcd's files names the v3 data that it leaves behind.
+/// Every command that reads etcd's files carries their v3 data, or says that it does not.
 class V3ReportTest {
     @TempDir
     private Path root;
@@ -42,26 +45,37 @@ class V3ReportTest {
         CommandLine result = etcdctl("import", "--dry-run", "--data-dir=" + data);
         assertEquals(0, result.exitCode(), result.err());
         assertTrue(result.out().contains(OldData.V3_CONTENT), result.out());
-        assertTrue(result.out().contains("A start needs --enable-v2=true"), result.out());
-        assertFalse(result.out().contains("all of this"), result.out());
+        assertTrue(result.out().contains("The v2 API needs --enable-v2=true"), result.out());
+        assertTrue(result.out().contains("all of this"), result.out());
     }
 
     @Test
-    void backupAndImport() {
-        assertReports(0, etcdctl("backup", "--data-dir=" + data, "--backup-dir=" + root.resolve("backup")));
+    void backupCarriesV3Data() {
+        CommandLine result = etcdctl("backup", "--data-dir=" + data, "--backup-dir=" + root.resolve("backup"));
+        assertEquals(0, result.exitCode(), result.err());
+        assertTrue(result.out().contains(" and 95 v3 keys"), result.out());
+    }
+
+    @Test
+    void backupOfAnEarlierTakeoverCarriesTheV3DataThatItLeft() {
+        Takeover.prepare(new DataSettings(data, null, Retention.DEFAULT, 0), "m", false, false, _ -> {});
+        backupCarriesV3Data();
+    }
+
+    @Test
+    void backupRefusesToOmitDamagedV3Data() throws IOException {
+        Files.writeString(data.resolve("member/snap/db"), "garbage");
+        CommandLine result = etcdctl("backup", "--data-dir=" + data, "--backup-dir=" + root.resolve("backup"));
+        assertEquals(1, result.exitCode());
+        assertTrue(result.err().contains("would omit the v3 keys"), result.err());
+        assertFalse(Files.exists(root.resolve("backup")));
+    }
+
+    @Test
+    void importNamesWhatItOmits() {
         try (TestMember member = TestMember.start()) {
             assertReports(0, etcdctl("--endpoints=" + member.url(), "import", "--data-dir=" + data));
         }
-    }
-
-    @Test
-    void snapshotCommands() {
-        String db = data.resolve("member/snap/db").toString();
-        Path restored = root.resolve("restored");
-        assertReports(1, etcdctl("snapshot", "status", db));
-        assertReports(1, etcdctl("snapshot", "restore", db, "--data-dir=" + restored));
-        assertReports(1, etcdctl("import", "--dry-run", "--snap", db));
-        assertFalse(Files.exists(restored));
     }
 
     @Test

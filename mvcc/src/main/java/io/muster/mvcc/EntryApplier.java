@@ -12,12 +12,14 @@ import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.kv.KeyWriter;
+import io.muster.mvcc.kv.Lineage;
 import io.muster.mvcc.kv.Quota;
 import io.muster.mvcc.kv.Totals;
 import io.muster.mvcc.kv.Transaction;
 import io.muster.mvcc.lease.Leases;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,15 +46,24 @@ final class EntryApplier {
         this.leaseBytes = state.leaseBytes();
         this.alarms = state.alarms();
         this.auth = state.auth();
+        // etcd's entries have no timestamp.
+        if (totals.lineage() == Lineage.INHERITING && time.isAfter(Instant.EPOCH)) {
+            settle();
+        }
     }
 
     Result<Message> apply(V3Command command) {
+        boolean isOfEtcd = command.getEtcdVersion() > 0;
+        if (isOfEtcd) {
+            totals = totals.inheriting();
+        }
         V3Error error = admit(command);
         if (error != null) {
             return error.result();
         }
         var writer = new KeyWriter(changes.tables(), totals, changes::spill, freeEventBytes);
-        Result<Message> result = run(command, writer).map(response -> response);
+        Result<Message> result =
+                run(isOfEtcd ? ResponseTrimmer.trim(command) : command, writer).map(response -> response);
         boolean succeeded = result instanceof Result.Ok;
         responses.endCommand(succeeded);
         if (!succeeded) {
@@ -76,6 +87,17 @@ final class EntryApplier {
         var state = new StoredState(raftIndex, totals, leaseBytes, alarms, auth);
         changes.commit(state.row());
         return state;
+    }
+
+    // Replaces everything that depends on the entry at which this member imported etcd's store.
+    private void settle() {
+        totals = totals.settled(changes.tables());
+        Leases.restart(changes.tables(), time, changes::spill);
+        auth = auth.restartedAt(time.getEpochSecond(), changes.tables());
+        alarms = new Alarms(alarms.active().stream()
+                .sorted(Comparator.comparingLong(AlarmMember::getMemberID).thenComparingInt(AlarmMember::getAlarmValue))
+                .toList());
+        leaseBytes += changes.keep();
     }
 
     private @Nullable V3Error admit(V3Command command) {

@@ -4,6 +4,7 @@ import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
+import io.muster.mvcc.kv.Lineage;
 import io.muster.mvcc.kv.Totals;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,12 +17,16 @@ record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms ala
 
     private static final int FORMAT = 1;
 
+    // The same row, in a store that began as etcd's.
+    private static final int INHERITING = 2;
+    private static final int INHERITED = 3;
+
     static void requireKnownFormat(TableReader tables) {
         byte[] row = tables.get(Table.META, KEY);
         int format = row == null ? FORMAT : ByteBuffer.wrap(row).getInt();
-        if (format != FORMAT) {
-            throw new IllegalStateException("the v3 store has format " + format + ", but this version reads format "
-                    + FORMAT + "; use the version that wrote it");
+        if (format < FORMAT || format > INHERITED) {
+            throw new IllegalStateException("the v3 store has format " + format
+                    + ", but this version reads formats up to " + INHERITED + "; use the version that wrote it");
         }
     }
 
@@ -31,14 +36,26 @@ record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms ala
         if (bytes == null) {
             return new StoredState(0, Totals.EMPTY, 0, Alarms.NONE, auth);
         }
-        ByteBuffer row = ByteBuffer.wrap(bytes).position(Integer.BYTES);
-        return new StoredState(row.getLong(), Totals.read(row), row.getLong(), Alarms.read(row), auth);
+        ByteBuffer row = ByteBuffer.wrap(bytes);
+        Lineage lineage =
+                switch (row.getInt()) {
+                    case INHERITING -> Lineage.INHERITING;
+                    case INHERITED -> Lineage.INHERITED;
+                    default -> Lineage.OWN;
+                };
+        return new StoredState(row.getLong(), Totals.read(row, lineage), row.getLong(), Alarms.read(row), auth);
     }
 
     Mutation row() {
         byte[] active = alarms.bytes();
         ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + 2 * Long.BYTES + Totals.BYTES + active.length);
-        totals.write(row.putInt(FORMAT).putLong(appliedIndex));
+        int format =
+                switch (totals.lineage()) {
+                    case OWN -> FORMAT;
+                    case INHERITING -> INHERITING;
+                    case INHERITED -> INHERITED;
+                };
+        totals.write(row.putInt(format).putLong(appliedIndex));
         return new Mutation(Table.META, KEY, row.putLong(leaseBytes).put(active).array());
     }
 
@@ -50,6 +67,7 @@ record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms ala
                 totals.keys(),
                 totals.logicalBytes() + leaseBytes,
                 totals.digest(),
+                totals.lineage() == Lineage.INHERITING,
                 alarms.active(),
                 auth);
     }

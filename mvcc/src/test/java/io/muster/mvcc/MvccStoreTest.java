@@ -248,9 +248,9 @@ class MvccStoreTest {
     @Test
     void unknownFormatIsRefused() {
         assertEquals(0, backend.unflushedWrites());
-        backend.write(List.of(new Mutation(Table.META, StoredState.KEY, new byte[] {0, 0, 0, 2})));
+        backend.write(List.of(new Mutation(Table.META, StoredState.KEY, new byte[] {0, 0, 0, 4})));
         assertTrue(String.valueOf(assertThrows(IllegalStateException.class, () -> new MvccStore(backend)))
-                .contains("has format 2"));
+                .contains("has format 4"));
     }
 
     private void restart() {

@@ -23,8 +23,8 @@ public final class OldData {
     /// failed for lack of a lease, a key or a permission, among them `auth disable`.
     public static final String WITH_V3 = "etcd-3.4-v3.zip";
 
-    /// The keys and users that etcd itself listed for [#WITH_V3].
-    public static final String V3_CONTENT = "95 v3 keys and 2 v3 users (alice, root), with v3 authentication enabled";
+    /// How messages describe [#WITH_V3]. etcd itself listed 95 keys and the users `alice` and `root`.
+    public static final String V3_CONTENT = "KiB of v3 data, with v3 authentication enabled";
 
     /// The directory `restored`, which `snapshot restore` of etcd 3.4.23 wrote. It has 20 v3 keys.
     public static final String RESTORED = "etcd-3.4-restored.zip";

@@ -39,7 +39,11 @@ record DataDirCheck(String action, List<String> warnings) {
         DataDir.check(dataDir, config.data().walDir());
         List<String> warnings = new ArrayList<>();
         Optional<Takeover.Preview> takeover = Takeover.preview(
-                config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, warnings::add));
+                config.data(),
+                config.name(),
+                config.forceNewCluster(),
+                V3Guard.importsV3(config),
+                new V3Guard(config, warnings::add));
         if (takeover.isEmpty() && V04Takeover.isDue(dataDir)) {
             takeover = Optional.of(V04Takeover.preview(config.data(), config.name()));
         }

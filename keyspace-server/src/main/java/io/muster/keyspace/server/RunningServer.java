@@ -3,6 +3,7 @@ package io.muster.keyspace.server;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.etcd.Takeover;
 import io.muster.keyspace.server.etcd.V04Takeover;
 import io.muster.keyspace.server.log.DataDir;
@@ -11,8 +12,10 @@ import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.raft.WrittenState;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,11 +37,19 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     ///
     /// @throws StartFailure with a line for the user; nothing stays open
     /// @throws InterruptedException when interrupted while waiting; nothing stays open
-    static RunningServer start(ServerConfig config) throws StartFailure, InterruptedException {
+    static RunningServer start(ServerConfig given) throws StartFailure, InterruptedException {
         Logger log = LoggerFactory.getLogger(RunningServer.class);
-        config.logging().levels().apply();
-        StartLog.greet(config, log);
-        WrittenState written = takeOver(config, log);
+        given.logging().levels().apply();
+        StartLog.greet(given, log);
+        List<EtcdOrigin> origin = new ArrayList<>();
+        WrittenState written = takeOver(given, new V3Guard(given, log::warn).andThen(origin::add));
+        ServerConfig config = origin.isEmpty() ? given : V3Guard.inherit(given, origin.getFirst());
+        if (config.dialect() != given.dialect()) {
+            log.info(
+                    "using --compat={}, because the data comes from etcd {}",
+                    config.dialect(),
+                    origin.getFirst().versionText());
+        }
         boolean proxy = isProxy(config, log);
         if (!proxy) {
             StartLog.describe(config, log);
@@ -66,10 +77,11 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     }
 
     // Another etcd may have run here, with the same flags.
-    private static @Nullable WrittenState takeOver(ServerConfig config, Logger log) throws StartFailure {
+    private static @Nullable WrittenState takeOver(ServerConfig config, Consumer<EtcdOrigin> guard)
+            throws StartFailure, InterruptedException {
         try {
             Optional<WrittenState> written = Takeover.prepare(
-                    config.data(), config.name(), config.forceNewCluster(), new V3Guard(config, log::warn));
+                    config.data(), config.name(), config.forceNewCluster(), V3Guard.importsV3(config), guard);
             if (V04Takeover.isDue(config.dataDir())) {
                 // etcd 0.4 locks nothing, but while it runs, it uses the same port.
                 ClientSockets.checkPeers(config.addresses().listenPeers());
@@ -77,6 +89,9 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             }
             return written.orElse(null);
         } catch (UnusableDataDir e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("the takeover was interrupted");
+            }
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
     }

@@ -1,34 +1,57 @@
 package io.muster.keyspace.server;
 
 import io.muster.keyspace.Key;
+import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.store.Survey;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Reports the v3 data of an etcd directory at every start, and keeps either API from opening what was closed.
+/// Keeps either API from opening what was closed in etcd, and reports v3 data that a takeover left behind.
 record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consumer<EtcdOrigin> {
     private static final String OPT_IN = "--enable-v3=true (ETCD_ENABLE_V3=true)";
+
+    /// Whether a takeover imports v3 data.
+    static boolean importsV3(ServerConfig config) {
+        return config.raft().maxClusterVersion() >= V3Log.CLUSTER_VERSION;
+    }
+
+    /// The configuration with the defaults of the etcd that the data comes from.
+    static ServerConfig inherit(ServerConfig config, EtcdOrigin origin) {
+        if (!origin.complete()) {
+            return config;
+        }
+        Dialect nearest = origin.version() >= 305 ? Dialect.V3_5 : Dialect.V3_4;
+        return config.with(
+                config.tls().compatGiven() ? config.dialect() : nearest,
+                config.clients().v2() && !closesV2(config, origin));
+    }
+
+    private static boolean closesV2(ServerConfig config, EtcdOrigin origin) {
+        return !config.v2Requested() && origin.closedBecause().isPresent();
+    }
 
     /// The conditions under which a running member serves the v3 API.
     ///
     /// @param origin the saved [EtcdOrigin]; empty if there is none
     static V3Policy policy(ServerConfig config, String origin, MemberView member) {
         boolean servesV2 = config.clients().v2();
-        if (config.v3Requested()) {
+        Optional<EtcdOrigin> etcd = EtcdOrigin.parse(origin);
+        if (config.v3Requested() || etcd.filter(EtcdOrigin::complete).isPresent()) {
             return new V3Policy(servesV2, Optional::empty);
         }
-        Optional<String> replaced = EtcdOrigin.parse(origin).flatMap(V3Guard::v3Refusal);
+        Optional<String> replaced = etcd.flatMap(V3Guard::v3Refusal);
         return new V3Policy(servesV2, () -> replaced.isPresent() || servesV2 ? replaced : closedPort(member));
     }
 
     private static Optional<String> v3Refusal(EtcdOrigin origin) {
         return origin.v3ClosedBecause()
-                .map(reason -> "the v3 API is closed: " + reason + "; keep using etcd, or set " + OPT_IN
+                .map(reason -> "the v3 API is closed: " + reason + "; import them with etcdctl backup, or set " + OPT_IN
                         + " to serve a new v3 keyspace without them");
     }
 
@@ -51,17 +74,27 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
     /// @throws UnusableDataDir when the v2 API was not requested explicitly, but must be
     @Override
     public void accept(EtcdOrigin origin) {
+        if (origin.complete() && closesV2(config, origin)) {
+            if (config.clients().v2()) {
+                warnings.accept("the v2 API and the console are off, because "
+                        + origin.closedBecause().orElseThrow() + "; set --enable-v2=true to serve them");
+            }
+            return;
+        }
         boolean onlyV3 = config.v3Requested() && !config.clients().v2();
-        origin.closedBecause().filter(_ -> !onlyV3).ifPresent(reason -> {
+        origin.closedBecause().filter(_ -> !onlyV3 && !origin.v3().isEmpty()).ifPresent(reason -> {
             if (!config.v2Requested()) {
                 throw new UnusableDataDir("refusing to start on data directory " + config.dataDir() + ": " + reason
-                        + ". etcd's v3 store has " + origin.v3() + ", which Muster does not import. Keep using"
-                        + " etcd, or set --enable-v2=true (ETCD_ENABLE_V2=true; with a configuration file,"
+                        + ". etcd's v3 store has " + origin.v3() + ", which is not imported. "
+                        + (origin.exposure() == EtcdOrigin.Exposure.UNKNOWN
+                                ? "Restore a snapshot"
+                                : "Import it with etcdctl backup")
+                        + ", or set --enable-v2=true (ETCD_ENABLE_V2=true; with a configuration file,"
                         + " 'enable-v2: true' in it) and restrict access with"
                         + " --client-cert-auth or etcdctl auth enable");
             }
             if (origin.exposure() != EtcdOrigin.Exposure.V2_OFF) {
-                warnings.accept(reason + "; only client certificates and v2 authentication restrict access");
+                warnings.accept(reason + "; only client certificates and v2 authentication restrict access to v2 keys");
             }
         });
         if (origin.version() >= 304 && config.clients().v2() && !config.v2Requested()) {

@@ -119,10 +119,26 @@ class AccessAcrossApisTest {
     }
 
     @Test
+    void aTakeoverKeepsV3AuthAndLeavesV2Off() throws Exception {
+        OldData.unpack(OldData.WITH_V3, root);
+        KeyspaceServer server = start();
+        awaitRange("user name is empty");
+        assertEquals(404, servers.put(place, "/a", "1"));
+        assertTrue(send("GET", "/version", "", "").body().contains("3.4.23"));
+        server.close();
+        start("--enable-v2=true", "--compat=2.3");
+        awaitRange("user name is empty");
+        assertEquals(201, servers.put(place, "/a", "1"));
+        assertEquals(401, send("POST", "/v2/members", "", "").statusCode());
+        assertTrue(send("GET", "/version", "", "").body().contains("2.3."));
+    }
+
+    @Test
     void takenOverV3DataIsNotSilentlyReplacedByAnEmptyKeyspace() throws Exception {
         OldData.unpack(OldData.WITH_V3, root);
+        start("--enable-v2=true", "--max-cluster-version=2").close();
         KeyspaceServer server = start("--enable-v2=true");
-        awaitRange("does not import; keep using etcd, or set --enable-v3=true");
+        awaitRange("were not imported; import them with etcdctl backup, or set --enable-v3=true");
         assertFalse(send("POST", "/v3/kv/put", "", RANGE).body().contains("revision"));
         server.close();
         start("--enable-v2=false", "--enable-v3=true");

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// What a start does with a data directory, and that the check predicts it.
 class DataDirCheckTest {
     private static final String V2 = "--enable-v2=true";
+    private static final String WITHOUT_V3 = "--max-cluster-version=2";
     private static final String LOG = "member/wal/0000000000000000-0000000000000000.wal";
 
     @TempDir
@@ -50,19 +51,19 @@ class DataDirCheckTest {
         try (FileChannel log = FileChannel.open(data.resolve(LOG), StandardOpenOption.WRITE);
                 FileLock _ = log.lock()) {
             DataDirCheck check = DataDirCheck.of(config(V2));
-            assertTrue(check.action().endsWith("take over member 8e9e05c52164694d of etcd 3.4, with 0 v2 keys"));
-            assertTrue(check.warnings().toString().contains(OldData.V3_CONTENT), check::toString);
+            assertTrue(check.action().contains("take over member 8e9e05c52164694d of etcd 3.4, with 0 v2 keys and "));
+            assertTrue(check.action().endsWith(OldData.V3_CONTENT), check::toString);
         }
         assertEquals(before, files());
     }
 
     @Test
-    void v3AuthenticationRefusesEveryStartThatDoesNotRequestV2() throws Exception {
-        assertRefused("v3 authentication protected this etcd");
-        assertRefused(OldData.V3_CONTENT, "--enable-v2=false");
+    void v3AuthenticationThatIsNotImportedRefusesEveryStartThatDoesNotRequestV2() throws Exception {
+        assertRefused("v3 authentication protected this etcd", WITHOUT_V3);
+        assertRefused(OldData.V3_CONTENT, "--enable-v2=false", WITHOUT_V3);
         assertFalse(Files.exists(data.resolve("muster")));
 
-        assertTrue(takeOver(V2).contains(OldData.V3_CONTENT));
+        assertTrue(takeOver(V2, WITHOUT_V3).contains(OldData.V3_CONTENT));
         assertRefused("set --enable-v2=true");
         assertTrue(takeOver(V2).contains(OldData.V3_CONTENT), "at the second start");
         assertTrue(DataDirCheck.of(config(V2)).action().contains("resume member 8e9e05c52164694d"));
@@ -77,10 +78,11 @@ class DataDirCheckTest {
     void backupsKeepTheOrigin() throws Exception {
         // of etcd's directory, then of that backup
         for (String name : List.of("first", "second")) {
-            Backup backup = Backup.of(data, null, root);
-            data = root.resolve(name);
-            NewCluster.alone(backup).begin(data, null, backup.image());
-            assertRefused("v3 authentication protected this etcd");
+            Path copy = root.resolve(name);
+            Backup.copy(data, null, root, _ -> {}, (backup, v3) -> NewCluster.alone(backup)
+                    .begin(copy, null, backup.image(), v3));
+            data = copy;
+            assertTrue(takeOver().contains("are off, because v3 authentication protected this etcd"));
             assertFalse(takeOver(V2).contains("keep etcd's files"));
             assertEquals(304, EtcdOrigin.of(config().data()).orElseThrow().version());
         }
@@ -104,12 +106,12 @@ class DataDirCheckTest {
         assertCheckFails("holds a log, but", "--discovery=http://127.0.0.1:1/token", flag + "/muster");
 
         Files.move(wal.resolve("muster"), root.resolve("away"));
-        assertTrue(takeOver(V2, flag).contains("v3 keys"));
+        assertTrue(takeOver(V2, flag).contains("v3 authentication"));
     }
 
     @Test
     void anEarlierTakeoverIsCompletedFromEtcdsFiles() throws Exception {
-        takeOver(V2);
+        takeOver(V2, WITHOUT_V3);
         Files.delete(data.resolve("muster/member/source"));
         assertEquals(304, EtcdOrigin.of(config().data()).orElseThrow().version());
         assertRefused(OldData.V3_CONTENT);
@@ -124,35 +126,41 @@ class DataDirCheckTest {
         try (FileChannel log = FileChannel.open(data.resolve(LOG), StandardOpenOption.WRITE)) {
             log.truncate(2048);
         }
-        assertRefused("etcd 3.4 keeps the v2 API off by default");
-        assertTrue(takeOver(V2).contains("105 v3 keys"));
+        assertTrue(takeOver().contains("are off, because etcd 3.4 keeps the v2 API off by default"));
+        assertEquals("", takeOver(V2));
     }
 
     @Test
-    void aDirectoryWithV2DataStartsAndReportsV3KeysFromBeforeItsSnapshot() throws Exception {
+    void aDirectoryWithV2DataServesItAndReportsV3DataThatIsLeftOut() throws Exception {
         OldData.unpack(OldData.OF_ETCD, root);
         data = root.resolve("m2");
         assertEquals("", takeOver(V2));
         assertTrue(takeOver().contains("the v2 API is served, which etcd 3.4 did only with --enable-v2"));
         data = root.resolve("m1");
         Files.copy(root.resolve("middle.db"), data.resolve("member/snap/db"));
-        assertTrue(takeOver().contains("holds 105 v3 keys and 3 v3 users"));
+        assertTrue(takeOver(WITHOUT_V3).contains("KiB of v3 data, which was not imported"));
     }
 
     @Test
     void aDirectoryRestoredFromAV3SnapshotHasItsVersion() throws Exception {
         OldData.unpack(OldData.RESTORED, root);
         data = root.resolve("restored");
-        assertRefused("etcd 3.4 keeps the v2 API off by default");
+        assertTrue(DataDirCheck.of(config()).warnings().toString().contains("etcd 3.4 keeps the v2 API off"));
         Directories.delete(data.resolve("member/wal"));
-        assertRefused("holds 20 v3 keys");
+        assertRefused("etcdutl snapshot restore --skip-hash-check");
     }
 
     @Test
     void aDamagedV3StoreIsNotTakenForAnOpenOne() throws Exception {
         Files.writeString(data.resolve("member/snap/db"), "garbage");
         assertRefused("member/snap/db is damaged");
-        assertTrue(takeOver(V2).contains("an unknown number of v3 keys"));
+        assertTrue(takeOver(V2).contains("v3 data that cannot be read"));
+
+        OldData.unpack(OldData.OF_ETCD, root);
+        data = root.resolve("m1");
+        Files.writeString(data.resolve("member/snap/db"), "garbage");
+        assertRefused("replace this member", V2);
+        assertTrue(takeOver(V2, WITHOUT_V3).contains("v3 data that cannot be read"));
     }
 
     @Test
@@ -221,7 +229,8 @@ class DataDirCheckTest {
     private String takeOver(String... flags) throws StartFailure {
         ServerConfig config = config(flags);
         List<String> warnings = new ArrayList<>();
-        Takeover.prepare(config.data(), config.name(), false, new V3Guard(config, warnings::add));
+        Takeover.prepare(
+                config.data(), config.name(), false, V3Guard.importsV3(config), new V3Guard(config, warnings::add));
         return String.join("\n", warnings);
     }
 

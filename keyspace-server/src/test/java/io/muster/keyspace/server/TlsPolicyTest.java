@@ -86,7 +86,7 @@ class TlsPolicyTest {
         List<ClientAuthentication> closed = List.of(REQUIRED, FROM_ITS_ADDRESS, FROM_ITS_ADDRESS);
         assertEquals(closed, ports(policy()));
 
-        assertTrue(Takeover.prepare(config().data(), "m1", false, _ -> {}).isPresent());
+        assertTrue(Takeover.prepare(config().data(), "m1", false, true, _ -> {}).isPresent());
         Files.move(root.resolve("m1/member"), root.resolve("gone"));
 
         assertEquals(closed, ports(policy()));

@@ -1,5 +1,6 @@
 package io.muster.keyspace.membership;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.pcollections.PSortedMap;
@@ -82,6 +83,15 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
                 .filter(MemberInfo::learner)
                 .map(MemberInfo::id)
                 .toList();
+    }
+
+    /// The same members, of which exactly these are learners.
+    public ClusterMembers withLearners(Collection<Long> ids) {
+        return of(
+                present.values().stream()
+                        .map(member -> member.withLearner(ids.contains(member.id())))
+                        .toList(),
+                List.copyOf(removed));
     }
 
     private Ruling add(MemberInfo member, int learnerLimit, boolean strict) {

@@ -5,6 +5,7 @@ import io.muster.keyspace.Condition;
 import io.muster.keyspace.Key;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The encoding of a command: a number for its kind, then its parts in order.
@@ -27,6 +28,7 @@ final class CommandCodec {
     private static final int SET_HISTORY = 16;
     private static final int BUMP_INDEX = 17;
     private static final int V3 = 18;
+    private static final int ADOPT_WITH_LEARNERS = 19;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -64,7 +66,13 @@ final class CommandCodec {
             case Command.SetClock c -> out.octet(SET_CLOCK).instant(c.time());
             case Command.AsOf c -> write(out.octet(AS_OF).instant(c.time()), c.command());
             case Command.Adopt c -> {
-                MemberCodec.writeAll(out.octet(ADOPT), c.members());
+                List<Long> learners = c.members().learners();
+                if (learners.isEmpty()) {
+                    out.octet(ADOPT);
+                } else {
+                    out.octet(ADOPT_WITH_LEARNERS).list(learners, ByteWriter::number);
+                }
+                MemberCodec.writeAll(out, c.members());
                 AccessCodec.write(out, c.access());
             }
             case Command.V3 c -> out.octet(V3).bytes(c.encoded());
@@ -95,6 +103,10 @@ final class CommandCodec {
             case SET_CLOCK -> new Command.SetClock(time(in));
             case AS_OF -> new Command.AsOf(in.instant(), dated(in));
             case ADOPT -> new Command.Adopt(MemberCodec.readAll(in), AccessCodec.read(in));
+            case ADOPT_WITH_LEARNERS -> {
+                List<Long> learners = in.list(ByteReader::number);
+                yield new Command.Adopt(MemberCodec.readAll(in).withLearners(learners), AccessCodec.read(in));
+            }
             case V3 -> new Command.V3(in.bytes());
             case BUMP_INDEX -> new Command.BumpIndex();
             case SET_VERSIONS -> new Command.SetVersions(ClusterCodec.readVersions(in));

@@ -93,6 +93,12 @@ final class AuthRows {
         tables.put(Table.AUTH, key(TOKEN, token.getDigest()), token.toByteArray());
     }
 
+    /// Returns to the revision of a store that never had a user or role.
+    void deleteSwitch() {
+        revision = AuthState.EMPTY.revision();
+        tables.delete(Table.AUTH, key(SWITCH, ""));
+    }
+
     void delete(StoredUser user) {
         bytes -= size(user);
         users = users.minus(user.getName());

@@ -77,6 +77,25 @@ public final class AuthState {
         roles.forEach(rows::put);
     }
 
+    /// The same users and roles at another revision, which voids all earlier proofs of identity.
+    public AuthState restartedAt(long newRevision, Overlay tables) {
+        AuthRows rows = new AuthRows(this, tables);
+        if (users.isEmpty() && roles.isEmpty() && !enabled) {
+            rows.deleteSwitch();
+        } else {
+            rows.put(StoredAuth.newBuilder()
+                    .setEnabled(enabled)
+                    .setRevision(newRevision)
+                    .build());
+        }
+        users.values()
+                .forEach(user -> rows.put(user.toBuilder()
+                        .setOptions(user.getOptions())
+                        .setPasswordRevision(newRevision)
+                        .build()));
+        return rows.state();
+    }
+
     public boolean enabled() {
         return enabled;
     }
@@ -113,6 +132,11 @@ public final class AuthState {
         Identity identity = command.getIdentity();
         if (isExempt(identity)) {
             return null;
+        }
+        if (command.getEtcdVersion() > 0) {
+            boolean isCurrent = identity.getAuthRevision() >= revision;
+            var etcd = new EtcdRights(rights(identity), isRoot(identity), isCurrent, command.getEtcdVersion(), tables);
+            return etcd.allow(command) ? null : V3Error.PERMISSION_DENIED;
         }
         V3Error error = checkUser(identity);
         if (error != null) {

@@ -185,7 +185,9 @@ public final class KeyWriter {
         }
         moveLease(tables, key, before == null ? 0 : before.lease(), after == null ? 0 : after.lease());
         var checksum = new CRC32C();
-        checksum.update(row);
+        // A row starts with the size of the history before it.
+        int skipped = totals.lineage() == Lineage.OWN ? 0 : Long.BYTES;
+        checksum.update(row, skipped, row.length - skipped);
         checksum.update(value);
         return totals.after(change, checksum.getValue());
     }

@@ -1,6 +1,10 @@
 package io.muster.mvcc.kv;
 
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.backend.TableReader;
 import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
 
 /// The revisions and sizes of the keyspace.
 ///
@@ -16,13 +20,14 @@ public record Totals(
         long liveBytes,
         long historyBytes,
         long compactedBytes,
-        long digest) {
-    public static final Totals EMPTY = new Totals(1, -1, 0, 0, 0, 0, 0);
+        long digest,
+        Lineage lineage) {
+    public static final Totals EMPTY = new Totals(1, -1, 0, 0, 0, 0, 0, Lineage.OWN);
     public static final int BYTES = 7 * Long.BYTES;
 
     private static final long DIGEST_MULTIPLIER = 0x9e3779b97f4a7c15L;
 
-    public static Totals read(ByteBuffer row) {
+    public static Totals read(ByteBuffer row, Lineage lineage) {
         return new Totals(
                 row.getLong(),
                 row.getLong(),
@@ -30,7 +35,8 @@ public record Totals(
                 row.getLong(),
                 row.getLong(),
                 row.getLong(),
-                row.getLong());
+                row.getLong(),
+                lineage);
     }
 
     public void write(ByteBuffer row) {
@@ -53,15 +59,41 @@ public record Totals(
                 liveBytes + added - replaced,
                 historyBytes + replaced + deletion,
                 compactedBytes,
-                (digest + checksum) * DIGEST_MULTIPLIER);
+                (digest + checksum) * DIGEST_MULTIPLIER,
+                lineage);
     }
 
     /// The same keys at a later revision, with all history compacted.
     public Totals continuedAt(long later) {
-        return new Totals(later, later, keys, liveBytes, historyBytes, historyBytes, digest);
+        return new Totals(later, later, keys, liveBytes, historyBytes, historyBytes, digest, lineage);
     }
 
     Totals compacted(long at, long bytes) {
-        return new Totals(revision, at, keys, liveBytes, historyBytes, bytes, digest);
+        return new Totals(revision, at, keys, liveBytes, historyBytes, bytes, digest, lineage);
+    }
+
+    public Totals inheriting() {
+        return with(digest, Lineage.INHERITING);
+    }
+
+    /// Restarts the digest from the newest versions, which are the same wherever the import began.
+    public Totals settled(TableReader tables) {
+        long sum = 0;
+        var checksum = new CRC32C();
+        try (Cursor rows = tables.scan(Table.LATEST, new byte[0], null)) {
+            while (rows.next()) {
+                checksum.reset();
+                checksum.update(rows.key());
+                checksum.update(rows.value());
+                sum = (sum + checksum.getValue()) * DIGEST_MULTIPLIER;
+            }
+        }
+        // Other members may have found nothing to import.
+        return with(sum, revision == EMPTY.revision ? Lineage.OWN : Lineage.INHERITED);
+    }
+
+    private Totals with(long newDigest, Lineage newLineage) {
+        return new Totals(
+                revision, compactRevision, keys, liveBytes, historyBytes, compactedBytes, newDigest, newLineage);
     }
 }

@@ -1,5 +1,7 @@
 package io.muster.mvcc.lease;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -22,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// The leases in [Table#LEASES]. They have no deadline here: the leader measures their time and reports it in the log.
@@ -125,6 +128,31 @@ public final class Leases {
     /// Adds a lease of another store, whose ID must be new.
     public static void add(Overlay tables, StoredLease lease) {
         store(lease.toBuilder().clearStamp(), Instant.EPOCH, tables);
+    }
+
+    /// Gives all leases their full TTL, and stamps in the order of their IDs.
+    ///
+    /// @param spill runs after each change, while no cursor is open
+    public static void restart(Overlay tables, Instant time, Runnable spill) {
+        LongStream.Builder all = LongStream.builder();
+        forEach(tables, lease -> all.add(lease.getId()));
+        long[] ids = all.build().toArray();
+        // All old stamps go first, because the new ones reuse their numbers.
+        for (long id : ids) {
+            tables.delete(
+                    Table.LEASES, row(BY_STAMP, requireNonNull(find(tables, id)).getStamp()));
+            spill.run();
+        }
+        tables.delete(Table.LEASES, new byte[] {TOTALS});
+        for (long id : ids) {
+            store(
+                    StoredLease.newBuilder()
+                            .setId(id)
+                            .setTtl(requireNonNull(find(tables, id)).getTtl()),
+                    time,
+                    tables);
+            spill.run();
+        }
     }
 
     /// Visits all leases in the order of their IDs as unsigned numbers.

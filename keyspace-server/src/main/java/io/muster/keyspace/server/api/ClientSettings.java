@@ -36,6 +36,11 @@ public record ClientSettings(
         corsOrigins = List.copyOf(corsOrigins);
     }
 
+    public ClientSettings with(Dialect otherDialect, boolean servesV2) {
+        return new ClientSettings(
+                otherDialect, maxRequestBytes, corsOrigins, hosts, limits, profiles, fleetLock, pages, servesV2);
+    }
+
     /// Whether `--enable-v2=false` closes this clean, decoded path.
     public boolean closes(String path) {
         return !v2 && NOT_V2.stream().noneMatch(open -> path.equals(open) || path.startsWith(open + "/"));

@@ -43,6 +43,26 @@ public record ServerConfig(
         return clients.dialect();
     }
 
+    /// The same configuration with other values of `--compat` and `--enable-v2`.
+    public ServerConfig with(Dialect dialect, boolean v2) {
+        return new ServerConfig(
+                name,
+                addresses,
+                source,
+                joining,
+                forceNewCluster,
+                v2Requested,
+                v3Requested,
+                data,
+                raft,
+                clients.with(dialect, v2),
+                v3.withVersion(V3Flags.version(dialect)),
+                tls,
+                mode,
+                proxy,
+                logging);
+    }
+
     public Path dataDir() {
         return data.dataDir();
     }

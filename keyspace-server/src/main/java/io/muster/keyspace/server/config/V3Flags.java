@@ -77,13 +77,18 @@ record V3Flags(FlagValues values, Consumer<String> faults) {
                 obeyed("bcrypt-cost", COUNT, "10", "bcrypt cost of v3 passwords, 4 to 31"));
     }
 
+    /// What `Status` reports.
+    static String version(Dialect dialect) {
+        return dialect == Dialect.V3_4 ? "3.4.23" : V3Settings.DEFAULT.version();
+    }
+
     /// @param election the election timeout
     V3Settings read(Duration election) {
         V3Settings preset = V3Settings.DEFAULT;
         return new V3Settings(
                 values.isOn("enable-v3"),
                 values.isOn("enable-grpc-gateway"),
-                values.dialect() == Dialect.V3_4 ? "3.4.23" : preset.version(),
+                version(values.dialect()),
                 countOr("max-request-bytes", preset.maxRequestBytes()),
                 countOr("max-txn-ops", preset.maxTxnOps()),
                 countOr("max-concurrent-streams", preset.maxConcurrentStreams()),

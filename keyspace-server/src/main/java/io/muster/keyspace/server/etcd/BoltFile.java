@@ -137,6 +137,22 @@ final class BoltFile implements Closeable {
         return found.stream().findFirst();
     }
 
+    /// Whether a bucket is missing or has no entries. It reads at most one entry.
+    boolean isEmpty(String bucket) throws IOException {
+        IOException found = new IOException();
+        try {
+            forEach(bucket, _ -> {
+                throw found;
+            });
+            return true;
+        } catch (IOException e) {
+            if (!e.equals(found)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
     /// The size of all pages, the free ones included.
     long size() {
         return meta.pages * meta.pageSize;

@@ -40,13 +40,10 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots, Path snap) {
                     + dataDir.toAbsolutePath().normalize().getParent());
         }
         if (logs.isEmpty()) {
-            String v3 = V3Summary.ofFile(member.resolve("snap/db"))
-                    .filter(summary -> !summary.isEmpty())
-                    .map(summary -> ". Its v3 store holds " + summary.text())
-                    .orElse("");
             throw new UnusableDataDir(
                     "data directory " + dataDir + " was written by another etcd, but its log is not in "
-                            + member.resolve("wal") + "; name the directory of the log with --wal-dir" + v3);
+                            + member.resolve("wal") + "; name the directory of the log with --wal-dir, or restore "
+                            + member.resolve("snap/db") + " with etcdutl snapshot restore --skip-hash-check");
         }
         return Optional.of(directory);
     }

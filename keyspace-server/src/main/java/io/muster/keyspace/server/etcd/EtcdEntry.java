@@ -30,7 +30,7 @@ record EtcdEntry(int type, long term, long index, ByteString data) {
             }
         }
         if (type != REQUEST && type != MEMBERS) {
-            throw new IOException("an entry of unknown type " + type + "; only logs of etcd 2.0 to 3.5 can be read");
+            throw new IOException("an entry of unknown type " + type + "; only logs of etcd 2.0 to 3.6 can be read");
         }
         return new EtcdEntry(type, term, index, data);
     }

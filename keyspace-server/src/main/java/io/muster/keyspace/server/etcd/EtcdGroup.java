@@ -31,6 +31,10 @@ final class EtcdGroup {
         }
     }
 
+    SortedSet<Long> learners() {
+        return learners;
+    }
+
     /// The group with its latest change, committed or not, as Raft counts votes.
     ///
     /// @param raftIndex the last committed entry, after which no group can have begun

@@ -124,6 +124,7 @@ final class EtcdLog implements WalReader.Taker {
 
     private void takeEntry(EtcdEntry entry) throws IOException {
         if (entry.index() <= snapshotIndex) {
+            uncommitted.clear();
             return;
         }
         if (entry.index() <= committed) {
@@ -146,6 +147,12 @@ final class EtcdLog implements WalReader.Taker {
         if (count > uncommitted.size()) {
             throw new IOException("entry " + state[3] + " was committed and is missing");
         }
+        commitThrough(state[3]);
+    }
+
+    /// Hands on the entries up to one that is known to be committed, as far as the log has them.
+    void commitThrough(long index) throws IOException {
+        int count = Math.clamp(index - committed, 0, uncommitted.size());
         for (EtcdEntry entry : uncommitted.subList(0, count)) {
             taker.take(entry);
             committed = entry.index();
@@ -157,13 +164,13 @@ final class EtcdLog implements WalReader.Taker {
         uncommitted.subList(0, count).clear();
     }
 
-    // The first three fields, which are all numbers.
+    // The numbers among the first three fields. Since etcd 3.5, the third field of a snapshot record is a message.
     private static long[] numbers(ByteString message) throws IOException {
         long[] numbers = new long[4];
         CodedInputStream in = message.newCodedInput();
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             int field = WireFormat.getTagFieldNumber(tag);
-            if (field < numbers.length) {
+            if (field < numbers.length && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_VARINT) {
                 numbers[field] = in.readUInt64();
             } else {
                 in.skipField(tag);

@@ -11,6 +11,7 @@ import io.muster.keyspace.wire.Utf8;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -40,15 +41,34 @@ record EtcdRequest(
         boolean recursive,
         long time,
         boolean refresh) {
+    // etcd 3.6 has these fields of the envelope in place of v2 requests.
+    private static final int CLUSTER_VERSION = 1300;
+    private static final int MEMBER_ATTRIBUTES = 1301;
+
     /// The request in an entry's data; empty when the entry belongs to the v3 API.
     static Optional<EtcdRequest> parse(ByteString data) throws IOException {
         Parser parser = new Parser();
         if (parser.isRequest(data)) {
             return Optional.of(parser.request());
         }
-        ByteString inner = inEnvelope(data);
+        // Requests of the v3 API are in an envelope, where a v2 request may stand, too.
+        ProtoFields envelope = new ProtoFields(data);
+        if (envelope.has(CLUSTER_VERSION)) {
+            return Optional.of(
+                    set("/0/version", envelope.message(CLUSTER_VERSION).text(1)));
+        }
+        if (envelope.has(MEMBER_ATTRIBUTES)) {
+            ProtoFields member = envelope.message(MEMBER_ATTRIBUTES);
+            ProtoFields attributes = member.message(2);
+            List<String> urls = attributes.repeated(2).stream()
+                    .map(ByteString::toStringUtf8)
+                    .toList();
+            return Optional.of(set(
+                    "/0/members/" + Long.toHexString(member.number(1)) + "/attributes",
+                    SystemJson.attributes(attributes.text(1), urls)));
+        }
         Parser within = new Parser();
-        return inner != null && within.isRequest(inner) ? Optional.of(within.request()) : Optional.empty();
+        return within.isRequest(envelope.bytes(2)) ? Optional.of(within.request()) : Optional.empty();
     }
 
     /// The time of a `SYNC`.
@@ -93,21 +113,8 @@ record EtcdRequest(
         return Instant.ofEpochSecond(0, nanos);
     }
 
-    // Requests of the v3 API are in an envelope, where a v2 request may stand, too.
-    private static @Nullable ByteString inEnvelope(ByteString data) throws IOException {
-        CodedInputStream in = data.newCodedInput();
-        ByteString request = null;
-        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-            int field = WireFormat.getTagFieldNumber(tag);
-            if (field == 2) {
-                request = in.readBytes();
-            } else if (field >= 1300 && field < 1400) {
-                throw new IOException("an entry of etcd 3.6; only logs of etcd 2.0 to 3.5 can be read");
-            } else {
-                in.skipField(tag);
-            }
-        }
-        return request;
+    private static EtcdRequest set(String path, String value) {
+        return new EtcdRequest("PUT", Key.of(path), value, false, "", null, null, 0, null, 0, false, 0, false);
     }
 
     private static final class Parser {

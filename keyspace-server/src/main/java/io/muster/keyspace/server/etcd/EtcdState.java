@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,21 +27,7 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
     /// @param isGrowing whether an etcd still writes them
     /// @throws IOException naming a file that is damaged or cannot be read
     static EtcdState read(EtcdDirectory directory, Instant now, boolean isGrowing) throws IOException {
-        try {
-            return readV2(directory, now, isGrowing);
-        } catch (Damage e) {
-            V3Summary v3 = V3Store.summarize(directory, V3Store.UNKNOWN);
-            if (v3.version() < 306) {
-                throw e;
-            }
-            throw new IOException(
-                    directory.snap() + " was written by etcd 3.6 or later, which have no v2 API, and holds "
-                            + v3.text(),
-                    e);
-        }
-    }
-
-    private static EtcdState readV2(EtcdDirectory directory, Instant now, boolean isGrowing) throws IOException {
+        Optional<DbHead> db = withMembers(directory);
         for (Path file : directory.snapshots()) {
             EtcdSnapshot snapshot;
             try {
@@ -49,16 +36,33 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
                 LOG.warn("{}; the one before is used", Reason.of(e));
                 continue;
             }
-            Replay replay = new Replay(
-                    Namespaces.of(snapshot.readStore()), new EtcdGroup(snapshot.voters(), snapshot.learners()), now);
+            Optional<DbHead> newer = db.filter(head -> head.index() >= snapshot.index());
+            Replay replay = newer.isPresent()
+                    ? Replay.of(newer.get(), now)
+                    : new Replay(
+                            Namespaces.of(snapshot.readStore()),
+                            new EtcdGroup(snapshot.voters(), snapshot.learners()),
+                            now);
             EtcdState state = read(directory, snapshot.index(), snapshot.term(), replay, isGrowing);
             if (state.log.hasSnapshot()) {
                 return state;
             }
             LOG.warn("the log does not know of {}; the one before is used", file);
         }
-        Replay replay = new Replay(Namespaces.EMPTY, new EtcdGroup(List.of(), List.of()), now);
+        Replay replay = db.isPresent()
+                ? Replay.of(db.get(), now)
+                : new Replay(Namespaces.EMPTY, new EtcdGroup(List.of(), List.of()), now);
         return read(directory, 0, 0, replay, isGrowing);
+    }
+
+    // etcd 3.6 keeps its members in the bbolt file, and its snapshots may be ahead of their index.
+    private static Optional<DbHead> withMembers(EtcdDirectory directory) {
+        try {
+            return Optional.of(DbHead.read(directory))
+                    .filter(db -> db.index() > 0 && !db.members().present().isEmpty());
+        } catch (IOException e) {
+            return Optional.empty(); // V3Survey reports it
+        }
     }
 
     private static EtcdState read(EtcdDirectory directory, long index, long term, Replay replay, boolean isGrowing)
@@ -81,13 +85,24 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
     /// The Raft index of the last request to the v3 API after the snapshot, committed or not; 0 when there is none.
     long lastV3Request() throws IOException {
         for (EtcdEntry entry : log.uncommitted().reversed()) {
-            if (entry.type() == EtcdEntry.REQUEST
-                    && !entry.data().isEmpty()
-                    && EtcdRequest.parse(entry.data()).isEmpty()) {
+            if (V3Request.of(entry).isPresent()) {
                 return entry.index();
             }
         }
         return replay.lastV3Request();
+    }
+
+    /// The state after the uncommitted entries too. A member notes late what was committed, but has answered its
+    /// clients by then.
+    Replay ahead() throws IOException {
+        if (log.uncommitted().isEmpty()) {
+            return replay;
+        }
+        Replay ahead = replay.fork();
+        for (EtcdEntry entry : log.uncommitted()) {
+            ahead.apply(entry);
+        }
+        return ahead;
     }
 
     /// Where the log ends.

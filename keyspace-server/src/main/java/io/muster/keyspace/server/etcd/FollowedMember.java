@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of the original etcd 2 or 3, as its files tell. They are only read, and a copy of the keys
@@ -85,22 +86,14 @@ public final class FollowedMember {
 
     /// The present state of the copy.
     public StoreImage image() throws IOException {
-        if (state.log().uncommitted().isEmpty()) {
-            return state.replay().image();
-        }
-        // A member notes late what was committed, but has answered its clients by then.
-        Replay ahead = state.replay().fork();
-        for (EtcdEntry entry : state.log().uncommitted()) {
-            ahead.apply(entry);
-        }
-        return ahead.image();
+        return state.ahead().image();
     }
 
     /// The member's version and v3 data at present.
     public EtcdOrigin origin() throws IOException {
         return TakenOverDir.source(data.dataDir()).isPresent()
                 ? EtcdOrigin.of(data).orElseThrow()
-                : EtcdOrigin.of(directory(data), state);
+                : EtcdOrigin.of(state, V3Survey.of(directory(data), state.lastV3Request()));
     }
 
     /// Begins to remember every state of the keys, for [#recall].
@@ -131,11 +124,12 @@ public final class FollowedMember {
 
     /// Writes our files beside those of the stopped member, like a start on its directory.
     ///
+    /// @param progress gets a line every few seconds while v3 data is imported
     /// @return false when the member has been started again; nothing is then written, and it can be followed on
     /// @throws UnusableDataDir when its state cannot be taken over; nothing is then written
-    public boolean takeOver() throws IOException {
+    public boolean takeOver(Consumer<String> progress) throws IOException {
         try {
-            new Takeover(data.dataDir(), directory(data), state).write(data, "default", false);
+            new Takeover(data.dataDir(), directory(data), state, true, progress).writeWhole(data);
             return true;
         } catch (UnusableDataDir e) {
             if (!isRunning()) {

@@ -9,7 +9,7 @@ import java.util.List;
 
 /// The fields of a protobuf message by number. Absent fields have protobuf's defaults.
 ///
-/// etcd's stored v3 messages are read this way because offline commands do not load the gRPC libraries.
+/// etcd's stored v3 messages are read this way where the v3 libraries must not be loaded.
 final class ProtoFields {
     private record Field(int number, long value, ByteString bytes) {}
 

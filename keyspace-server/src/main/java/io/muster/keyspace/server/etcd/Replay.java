@@ -31,6 +31,8 @@ final class Replay {
     private final Map<Key, Long> valueSums = new HashMap<>();
     private Instant now;
     private long lastV3Request;
+    // The last entry that the initial state contains, if the log has it too.
+    private long contained;
 
     /// @param now the time as of which requests are carried out, because the log does not have their time. It
     ///     only shows in the time to live that past events tell, as after a restart of the original
@@ -41,10 +43,22 @@ final class Replay {
         keys.restore(start.keys());
     }
 
+    /// The state of etcd 3.6, which has no v2 keys, as of the last entry in its bbolt file.
+    static Replay of(DbHead db, Instant now) {
+        ClusterMembers members = db.members();
+        List<Long> voters =
+                List.copyOf(members.present().minusAll(members.learners()).keySet());
+        Replay replay = new Replay(Namespaces.EMPTY, new EtcdGroup(voters, members.learners()), now);
+        replay.system.load(members, db.version());
+        replay.contained = db.index();
+        return replay;
+    }
+
     /// A copy of the keys that goes its own way. Its group begins empty.
     Replay fork() {
         Replay copy = new Replay(new Namespaces(keys.image(), system.root()), new EtcdGroup(List.of(), List.of()), now);
         copy.valueSums.putAll(valueSums);
+        copy.contained = contained;
         return copy;
     }
 
@@ -70,7 +84,7 @@ final class Replay {
     StoreImage image() throws IOException {
         StoreImage image = keys.image();
         return new StoreImage(
-                image.index(), image.logTime(), image.root(), system.members(), image.history(), system.access());
+                image.index(), image.logTime(), image.root(), members(), image.history(), system.access());
     }
 
     /// The keys of clients after the entries so far.
@@ -98,8 +112,12 @@ final class Replay {
         return lastV3Request;
     }
 
+    private ClusterMembers members() throws IOException {
+        return system.members().withLearners(group.learners());
+    }
+
     private List<Command> perform(EtcdEntry entry, boolean isToKeep) throws IOException {
-        if (entry.data().isEmpty()) {
+        if (entry.data().isEmpty() || entry.index() <= contained) {
             return List.of();
         }
         if (entry.type() == EtcdEntry.MEMBERS) {
@@ -146,6 +164,10 @@ final class Replay {
             return List.of(new Command.AsOf(request.at(), new Command.Expire()));
         }
         if (!request.path().isAtOrBelow(Namespaces.KEYS)) {
+            // Since 3.5, etcd skips what a removed member publishes.
+            if (system.isOfUnknownMember(request.path()) && system.version() >= 305) {
+                return List.of();
+            }
             Optional<KeyCommand> command = request.command(request.path(), now);
             return command.isEmpty() ? List.of() : adopt(system.apply(command.get()), isToKeep);
         }
@@ -161,8 +183,7 @@ final class Replay {
         if (indices == 0) {
             return List.of();
         }
-        return Collections.nCopies(
-                indices, isToKeep ? new Command.Adopt(system.members(), system.access()) : INDEX_ALONE);
+        return Collections.nCopies(indices, isToKeep ? new Command.Adopt(members(), system.access()) : INDEX_ALONE);
     }
 
     // etcd 3.5 refuses to update directories, and its logs contain such requests.

@@ -37,6 +37,14 @@ final class SystemJson {
                 .toString();
     }
 
+    /// What a member publishes, as etcd writes it.
+    static String attributes(String name, List<String> clientUrls) {
+        return MAPPER.createObjectNode()
+                .put("name", name)
+                .set("clientURLs", MAPPER.valueToTree(clientUrls))
+                .toString();
+    }
+
     static User user(String name, String text) throws IOException {
         JsonNode user = parse(text);
         return new User(name, user.path("password").asText(""), optionalTexts(user.path("roles")));

@@ -68,6 +68,24 @@ final class SystemKeys {
         return apply(new Command.Set(member.child("raftAttributes"), false, addresses, null, false));
     }
 
+    /// Adds members and a version without a log entry.
+    void load(ClusterMembers members, int version) {
+        for (MemberInfo member : members.present().values()) {
+            Key key = MEMBERS.child(member.hexId());
+            set(key.child("raftAttributes"), SystemJson.addresses(member.peerUrls()));
+            set(key.child("attributes"), SystemJson.attributes(member.name(), member.clientUrls()));
+        }
+        members.removed().forEach(id -> set(REMOVED.child(Long.toHexString(id)), ""));
+        set(Key.of("/0/version"), version / 100 + "." + version % 100 + ".0");
+    }
+
+    /// Whether the key is below a member that does not exist.
+    boolean isOfUnknownMember(Key key) {
+        return key.isAtOrBelow(MEMBERS)
+                && key.segments().size() > 3
+                && node(MEMBERS.child(key.segments().get(2))) == null;
+    }
+
     ClusterMembers members() throws IOException {
         List<MemberInfo> present = new ArrayList<>();
         for (String name : names(MEMBERS)) {
@@ -115,7 +133,11 @@ final class SystemKeys {
         return store.image().root();
     }
 
-    private static long id(String name) throws IOException {
+    private void set(Key key, String value) {
+        var _ = apply(new Command.Set(key, false, value, null, false));
+    }
+
+    static long id(String name) throws IOException {
         try {
             return Long.parseUnsignedLong(name, 16);
         } catch (NumberFormatException e) {

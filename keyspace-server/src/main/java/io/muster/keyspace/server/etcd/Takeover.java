@@ -30,7 +30,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The start on a data directory of the original etcd 2 or 3. It gets files of ours beside the old ones, with the
-/// same member, cluster, Raft log and keys.
+/// same member, cluster, Raft log, and data of both APIs.
 ///
 /// A member may not know that its last entries were committed, and another member may have more of them. So only
 /// the state of the committed ones becomes a snapshot, and the others stay entries of the log, with their places
@@ -38,23 +38,62 @@ import org.slf4j.LoggerFactory;
 public final class Takeover {
     private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
 
+    private static final int NEWEST_VERSION = 306;
+    private static final String V3_REMEDY = "replace this member, or restore a snapshot. To take over only the v2 data,"
+            + " set --max-cluster-version=2 and --enable-v2=true on all members";
+
     private final Path dataDir;
     private final EtcdState state;
+    private final V3Survey survey;
+    private final boolean withV3;
+    private final @Nullable V3Import v3;
     private final StoreImage image;
     private final EtcdOrigin origin;
     private final List<LogRecord.Entry> rest = new ArrayList<>();
 
     /// @param state all of the log; it is of no more use afterwards
-    Takeover(Path dataDir, EtcdDirectory directory, EtcdState state) throws IOException {
+    /// @param progress gets a line every few seconds while v3 data is imported
+    Takeover(Path dataDir, EtcdDirectory directory, EtcdState state, boolean withV3, Consumer<String> progress)
+            throws IOException {
         this.dataDir = dataDir;
         this.state = state;
-        this.image = state.image();
-        for (EtcdEntry entry : state.log().uncommitted()) {
-            List<Command> commands = state.replay().translate(entry);
-            Operation operation = commands.isEmpty() ? Operation.NewTerm.INSTANCE : Operation.Batch.of(0, 0, commands);
-            rest.add(new LogRecord.Entry(entry.index(), entry.term(), operation.encoded()));
+        this.withV3 = withV3;
+        this.survey = V3Survey.of(directory, state.lastV3Request());
+        EtcdOrigin found = EtcdOrigin.of(state, survey);
+        this.origin = withV3 ? found : found.withComplete(false);
+        // Without v2, even an empty store counts, so that v3 is served without waiting for all members.
+        boolean imports = origin.complete() && (!survey.isEmpty() || origin.exposure() == EtcdOrigin.Exposure.V2_OFF);
+        this.v3 = imports ? new V3Import(directory, origin.version(), progress) : null;
+        // etcd's store has only committed entries, and may be ahead of the commit index in the log.
+        if (imports || hasNoV2Store()) {
+            state.log().commitThrough(survey.index());
         }
-        this.origin = EtcdOrigin.of(directory, state);
+        this.image = hasNoV2Store() ? withRaftIndex(state.image()) : state.image();
+        for (EtcdEntry entry : state.log().uncommitted()) {
+            rest.add(new LogRecord.Entry(
+                    entry.index(), entry.term(), translate(entry).encoded()));
+        }
+    }
+
+    // The v2 index of etcd 3.6 differs between members, so each entry takes one index instead.
+    private boolean hasNoV2Store() {
+        return origin.version() >= DbHead.WITHOUT_V2;
+    }
+
+    private StoreImage withRaftIndex(StoreImage of) {
+        return new StoreImage(state.log().committed(), of.logTime(), of.root(), of.members(), List.of(), of.access());
+    }
+
+    private Operation translate(EtcdEntry entry) throws IOException {
+        List<Command> commands = new ArrayList<>(state.replay().translate(entry));
+        if (hasNoV2Store()) {
+            StoreImage after = state.image();
+            commands = new ArrayList<>(List.of(new Command.Adopt(after.members(), after.access())));
+        }
+        if (v3 != null) {
+            commands.addAll(v3.commands(entry));
+        }
+        return commands.isEmpty() ? Operation.NewTerm.INSTANCE : Operation.Batch.of(0, 0, commands);
     }
 
     /// Takes over a data directory if another etcd has written it. Does nothing to any other directory, and to one
@@ -62,11 +101,12 @@ public final class Takeover {
     ///
     /// @param name the name of this member
     /// @param forceNewCluster whether the member will go on alone
+    /// @param withV3 false to take over only the v2 data
     /// @param guard gets the etcd that wrote the directory, now or at an earlier takeover, and may refuse the start
     /// @return the state that was written; empty when there was nothing to take over
     /// @throws UnusableDataDir when that is impossible, with a line for the user; nothing has then changed
     public static Optional<WrittenState> prepare(
-            DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
+            DataSettings data, String name, boolean forceNewCluster, boolean withV3, Consumer<EtcdOrigin> guard) {
         Path dataDir = data.dataDir();
         return explained(dataDir, () -> {
             Optional<EtcdDirectory> found = find(data);
@@ -87,7 +127,8 @@ public final class Takeover {
                 return Optional.empty();
             }
             LOG.info("data directory {} was written by another etcd; reading it", dataDir);
-            Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), false));
+            Takeover takeover = new Takeover(
+                    dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), false), withV3, LOG::info);
             takeover.identity(name, forceNewCluster);
             guard.accept(takeover.origin);
             return Optional.of(takeover.write(data, name, forceNewCluster));
@@ -102,7 +143,7 @@ public final class Takeover {
     /// @return empty when there is nothing to take over
     /// @throws UnusableDataDir when it would fail
     public static Optional<Preview> preview(
-            DataSettings data, String name, boolean forceNewCluster, Consumer<EtcdOrigin> guard) {
+            DataSettings data, String name, boolean forceNewCluster, boolean withV3, Consumer<EtcdOrigin> guard) {
         Path dataDir = data.dataDir();
         return explained(dataDir, () -> {
             Optional<EtcdDirectory> found = find(data);
@@ -111,16 +152,18 @@ public final class Takeover {
                 return Optional.empty();
             }
             TakenOverDir.checkIsFree(dataDir, data.walDir());
-            Takeover takeover = new Takeover(dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), true));
+            Takeover takeover = new Takeover(
+                    dataDir, found.get(), EtcdState.read(found.get(), Instant.now(), true), withV3, LOG::info);
             MemberIdentity identity = takeover.identity(name, forceNewCluster);
             guard.accept(takeover.origin);
             return Optional.of(new Preview(
                     identity,
-                    "take over member %x of etcd %s, with %d v2 keys"
+                    "take over member %x of etcd %s, with %d v2 keys%s"
                             .formatted(
                                     identity.memberId(),
                                     takeover.origin.versionText(),
-                                    takeover.state.image().root().size())));
+                                    takeover.state.image().root().size(),
+                                    takeover.v3Text())));
         });
     }
 
@@ -168,9 +211,9 @@ public final class Takeover {
     /// @throws UnusableDataDir when the member cannot be taken over
     private MemberIdentity identity(String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
-        if (origin.version() >= 306) {
-            throw refused("it was written by etcd 3.6 or later, which have no v2 API"
-                    + (origin.v3().isEmpty() ? "" : ", and holds " + origin.v3()));
+        if (origin.version() > NEWEST_VERSION) {
+            throw refused("it was written by etcd " + origin.versionText() + ", and this release reads directories up"
+                    + " to etcd 3.6; use etcdctl snapshot save and restore");
         }
         ClusterMembers members = state.image().members();
         List<Long> voters = state.replay().group().asOf(log.committed()).voters();
@@ -189,35 +232,73 @@ public final class Takeover {
         if (log.committed() == 0) {
             throw refused("its member has not received anything from its cluster yet; remove the directory");
         }
+        // The others would import their v3 data. For a single member, the guard decides.
+        if (!survey.problem().isEmpty() && withV3 && present.size() > 1 && !forceNewCluster) {
+            throw refused(survey.problem() + "; " + V3_REMEDY);
+        }
+        if (members.learners().size() > ClusterMembers.LEARNERS_MAX) {
+            throw refused("its cluster has " + members.learners().size() + " learners, and Muster supports "
+                    + ClusterMembers.LEARNERS_MAX + "; promote or remove the others with etcd first");
+        }
         return new MemberIdentity(log.clusterId(), log.memberId(), present, voters, true);
+    }
+
+    private String v3Text() {
+        return v3 == null || origin.v3().isEmpty() ? "" : " and " + origin.v3();
+    }
+
+    /// Writes our files for `follow`, which must not omit v3 data.
+    void writeWhole(DataSettings data) throws IOException {
+        if (!survey.problem().isEmpty()) {
+            throw refused("a takeover would omit the v3 keys, leases and users: " + survey.problem());
+        }
+        var _ = write(data, "default", false);
     }
 
     /// Writes our files.
     ///
     /// @return the state in them
     /// @throws UnusableDataDir when that is impossible, also because the original runs again
-    WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
+    private WrittenState write(DataSettings data, String name, boolean forceNewCluster) throws IOException {
         EtcdLog log = state.log();
         MemberIdentity identity = identity(name, forceNewCluster);
         SnapshotMeta.Group group =
                 state.image().members().member(log.memberId()).isPresent()
                         ? state.replay().group().asOf(log.committed())
                         : new SnapshotMeta.Group(0, identity.founders(), identity.founders());
+        // The leader would send those entries again.
+        if (v3 != null && survey.index() > log.committed() && identity.members().size() > 1 && !forceNewCluster) {
+            throw refused("its v3 store has entry " + survey.index() + ", but its log ends with entry "
+                    + log.committed() + "; let this member catch up with etcd and stop it again, or replace it");
+        }
         SnapshotMeta meta = state.meta(group);
         LogRecord.Vote vote = new LogRecord.Vote(log.term(), log.votedFor());
         TakenOverDir.create(dataDir, data.walDir(), LogMark.of(state.end()), origin.toText(), (to, walDir) -> {
-            StoredState.write(to, walDir, identity, meta, image, vote, rest);
+            if (v3 == null) {
+                StoredState.write(to, walDir, identity, meta, image, vote, rest);
+            } else {
+                StoredState.write(to, walDir, identity, meta, image, vote, rest, store -> importV3(v3, store));
+            }
             if (EtcdDirectory.find(dataDir, data.walDir(), false).orElseThrow().isInUse()) {
                 throw inUse(dataDir);
             }
         });
         LOG.info(
-                "took over {} of another etcd, with {} keys at index {}; its files stay as they were, so to go back, stop"
+                "took over {} of another etcd, with {} keys at index {}{}; its files stay as they were, so to go back, stop"
                         + " this server and start the old one",
                 dataDir,
                 state.image().root().size(),
-                state.image().index());
+                hasNoV2Store() ? image.index() : state.image().index(),
+                v3Text());
         return new WrittenState(meta, image);
+    }
+
+    private void importV3(V3Import from, Path store) throws IOException {
+        try {
+            from.writeTo(store, state.log().committed());
+        } catch (Damage e) {
+            throw refused(dataDir, Reason.of(e) + "; " + V3_REMEDY, e);
+        }
     }
 
     // The addresses that the original gives to a member that nobody knows.

@@ -1,6 +1,6 @@
 /// Data directories of the original etcd 0.4, 2 and 3: what is in them, and the same state as a directory of ours.
 ///
-/// The v3 store is not migrated; `V3Store` reads it to report its keys and users.
+/// `V3Survey` finds out whether there is v3 data, and `V3Import` copies it.
 ///
 /// The old files are only read. They stay as they were, so going back means to stop this member and to start
 /// the original again.

@@ -23,12 +23,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The content of a data directory, whose member may be running or stopped.
 ///
 /// @param member the member of the directory, with the addresses at its first start
-/// @param v3Warning names the v3 keys and users of an etcd, which are not in the image
+/// @param v3Warning names the v3 data of an etcd that is left out
 /// @param origin the etcd that the data comes from
 public record Backup(MemberInfo member, StoreImage image, Optional<String> v3Warning, Optional<EtcdOrigin> origin) {
     private static final int TRIES = 5;
@@ -45,7 +46,7 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
     /// @param room a directory with space for a temporary copy; it need not exist
     /// @throws UnusableDataDir when the directory belongs to another system, or is damaged
     public static Backup of(Path dataDir, @Nullable Path walDir, Path room) throws IOException {
-        return read(dataDir, walDir, room, null);
+        return read(dataDir, walDir, room, null, _ -> {});
     }
 
     /// The user of a directory's whole content.
@@ -54,21 +55,30 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         void take(Backup backup, @Nullable V3Dump v3) throws IOException;
     }
 
-    /// Like [#of(Path, Path, Path)], but also reads Muster's v3 store.
-    public static Backup copy(Path dataDir, @Nullable Path walDir, Path room, Target target) throws IOException {
-        return read(dataDir, walDir, room, target);
+    /// Like [#of(Path, Path, Path)], but also reads the v3 data: Muster's if it has any, otherwise etcd's.
+    ///
+    /// @param progress gets a line every few seconds while etcd's v3 data is imported
+    public static Backup copy(Path dataDir, @Nullable Path walDir, Path room, Consumer<String> progress, Target target)
+            throws IOException {
+        return read(dataDir, walDir, room, target, progress);
     }
 
-    private static Backup read(Path dataDir, @Nullable Path walDir, Path room, @Nullable Target target)
+    private static Backup read(
+            Path dataDir, @Nullable Path walDir, Path room, @Nullable Target target, Consumer<String> progress)
             throws IOException {
+        DataSettings data = new DataSettings(dataDir, walDir, Retention.DEFAULT, 0);
         if (!DataDir.isOurs(dataDir)) {
             Optional<EtcdContent> content = readOriginal(dataDir, walDir);
             if (content.isPresent()) {
                 EtcdContent found = content.get();
                 Backup backup = of(dataDir, found.member(), found.image(), Optional.of(found.origin()));
-                if (target != null) {
-                    target.take(backup, null);
+                if (target == null) {
+                    return backup;
                 }
+                if (!found.origin().v3().isEmpty()) {
+                    return backup.withV3OfEtcd(data, room, progress, target);
+                }
+                target.take(backup, null);
                 return backup;
             }
             refuseOthers(dataDir);
@@ -80,7 +90,7 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
                 .filter(founder -> founder.id() == identity.memberId())
                 .findFirst()
                 .orElseGet(() -> identity.members().getFirst());
-        Optional<EtcdOrigin> origin = EtcdOrigin.of(new DataSettings(dataDir, walDir, Retention.DEFAULT, 0));
+        Optional<EtcdOrigin> origin = EtcdOrigin.of(data);
         List<Backup> taken = new ArrayList<>();
         for (int left = TRIES; ; left--) {
             try (Scratch copy = Scratch.in(room)) {
@@ -90,9 +100,14 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
                 }
                 StoredState.read(copy.directory(), identity, (image, v3) -> {
                     taken.add(of(dataDir, member, image, origin));
-                    target.take(taken.getFirst(), v3);
+                    Backup backup = taken.getFirst();
+                    if (v3 == null && backup.v3Warning.isPresent() && EtcdContent.hasReadableV3(data)) {
+                        taken.add(backup.withV3OfEtcd(data, room, progress, target));
+                    } else {
+                        target.take(backup, v3);
+                    }
                 });
-                return taken.getFirst();
+                return taken.getLast();
             } catch (IOException | UnusableDataDir e) {
                 // a running member may have changed its files during the copy
                 if (left == 1 || !taken.isEmpty()) {
@@ -102,12 +117,27 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         }
     }
 
+    private Backup withV3OfEtcd(DataSettings data, Path room, Consumer<String> progress, Target target)
+            throws IOException {
+        EtcdOrigin whole = origin.orElseThrow().withComplete(true);
+        Backup backup = new Backup(member, image, Optional.empty(), Optional.of(whole));
+        try (Scratch scratch = Scratch.in(room)) {
+            EtcdContent.readV3(data, whole, scratch.directory().resolve("v3"), progress, v3 -> target.take(backup, v3));
+        }
+        return backup;
+    }
+
+    /// The v3 data that a start on the directory serves from etcd's, such as `88 KiB of v3 data`.
+    public Optional<String> importedV3() {
+        return origin.filter(EtcdOrigin::complete).map(EtcdOrigin::v3).filter(text -> !text.isEmpty());
+    }
+
     /// The keys that make sense in another cluster, which has its own machines and settings.
     public Tree.Directory keys() {
         return image.root().without(MACHINES).without(MachineConfig.KEY);
     }
 
-    /// Why a start on the directory or on a copy needs `--enable-v2=true`.
+    /// Why the v2 API on the directory or on a copy needs `--enable-v2=true`.
     public Optional<String> closedBecause() {
         return origin.flatMap(EtcdOrigin::closedBecause);
     }

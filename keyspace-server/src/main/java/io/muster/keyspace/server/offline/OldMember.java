@@ -1,25 +1,22 @@
 package io.muster.keyspace.server.offline;
 
-import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.etcd.FollowedMember;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A running member of the original etcd 2 or 3, whose directory is followed until it stops.
 public final class OldMember {
-    private final Path dataDir;
     private final FollowedMember followed;
 
-    private OldMember(Path dataDir, FollowedMember followed) {
-        this.dataDir = dataDir;
+    private OldMember(FollowedMember followed) {
         this.followed = followed;
     }
 
@@ -28,7 +25,7 @@ public final class OldMember {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     /// @throws UnusableDataDir when there is no such member, with a line for the user
     public static OldMember follow(Path dataDir, @Nullable Path walDir) throws IOException {
-        return new OldMember(dataDir, FollowedMember.begin(dataDir, walDir));
+        return new OldMember(FollowedMember.begin(dataDir, walDir));
     }
 
     /// Reads what the member has written since. Returns false when it has stopped, and all was read.
@@ -49,16 +46,14 @@ public final class OldMember {
         return followed.image();
     }
 
-    /// Warnings about the member's v3 data, which the copy lacks.
-    public List<String> warnings() throws IOException {
-        EtcdOrigin origin = followed.origin();
-        return Stream.concat(
-                        origin.v3Warning(dataDir).stream(),
-                        origin
-                                .closedBecause()
-                                .map(reason -> "a start needs --enable-v2=true, because " + reason)
-                                .stream())
-                .toList();
+    /// What the member's v3 store holds, such as `88 KiB of v3 data`; empty when there is nothing.
+    public String v3() throws IOException {
+        return followed.origin().v3();
+    }
+
+    /// Why Muster will serve the v2 API only with `--enable-v2=true`.
+    public Optional<String> closedBecause() throws IOException {
+        return followed.origin().closedBecause();
     }
 
     /// Begins to remember every state of the keys, for [#recall].
@@ -74,7 +69,7 @@ public final class OldMember {
     /// Writes our files beside those of the stopped member. Returns false, with nothing written, when it runs again.
     ///
     /// @throws UnusableDataDir when its state cannot be taken over; nothing is then written
-    public boolean takeOver() throws IOException {
-        return followed.takeOver();
+    public boolean takeOver(Consumer<String> progress) throws IOException {
+        return followed.takeOver(progress);
     }
 }

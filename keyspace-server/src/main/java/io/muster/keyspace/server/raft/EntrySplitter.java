@@ -35,6 +35,8 @@ final class EntrySplitter {
 
     Split apply(long index, Entry entry) {
         Instant stamp = entry.time().isAfter(store.logTime()) ? entry.time() : store.logTime();
+        // Entries from etcd have no timestamp. The v3 store makes itself equal on all members at the first other one.
+        boolean isFirstOwn = store.logTime().equals(Instant.EPOCH) && stamp.isAfter(Instant.EPOCH);
         long restoredBefore = store.cluster().restoredIndex();
         List<CommandOutcome> outcomes = store.apply(entry);
         List<Command.V3> commands = v3Commands(entry);
@@ -44,7 +46,7 @@ final class EntrySplitter {
         }
         long restored = store.cluster().restoredIndex();
         long leastRevision = before.isInUse() && restored != restoredBefore ? restored : 0;
-        boolean concerned = !commands.isEmpty() || leastRevision > 0;
+        boolean concerned = !commands.isEmpty() || leastRevision > 0 || isFirstOwn;
         // The two times differ if the entry has set the log's clock.
         long clockMillis =
                 before.clockMillis() + stamp.toEpochMilli() - store.logTime().toEpochMilli();

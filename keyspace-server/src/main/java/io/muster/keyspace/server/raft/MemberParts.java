@@ -288,7 +288,7 @@ final class MemberParts {
         keyspace.tick();
         v3.tick();
         versionGuard.update();
-        versions.tick();
+        versions.tick(state.v3Mark().isInUse());
         publisher.tick();
         clockSetter.tick();
         expiry.tick();

@@ -60,12 +60,13 @@ final class RestoredStart {
         raiseTerm(storage, now);
     }
 
-    // A migration from etcd and a backup of an earlier release continue with their indexes. Both have version 1.
+    // A migration from etcd and a backup of an earlier release continue with their indexes. The latter has version 1.
     private static boolean bumpsIndex(Storage storage, MemberSettings settings) {
         MemberIdentity identity = storage.identity();
-        boolean dropsMembers = identity.members().size() > 1 && settings.written() == null;
         return settings.raft().maxClusterVersion() > ClusterRecord.FIRST_VERSION
                 && !isFirst(storage)
-                && (identity.clusterVersion() > ClusterRecord.FIRST_VERSION || dropsMembers);
+                && settings.written() == null
+                && (identity.clusterVersion() > ClusterRecord.FIRST_VERSION
+                        || identity.members().size() > 1);
     }
 }

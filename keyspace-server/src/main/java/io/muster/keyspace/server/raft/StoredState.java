@@ -16,6 +16,8 @@ import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Dump;
+import io.muster.keyspace.wire.V3Header;
+import io.muster.keyspace.wire.V3Mark;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -91,8 +93,8 @@ public final class StoredState {
     /// @param walDir the directory of the log; null for a place below `dataDir`
     public static void found(
             Path dataDir, @Nullable Path walDir, MemberIdentity identity, StoreImage image, @Nullable V3Dump v3) {
-        try (Storage storage =
-                open(dataDir, walDir, identity.raisedTo(image.cluster().version()))) {
+        int version = Math.max(image.cluster().version(), v3 == null ? 0 : V3Log.CLUSTER_VERSION);
+        try (Storage storage = open(dataDir, walDir, identity.raisedTo(version))) {
             found(storage, image, v3);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -122,6 +124,33 @@ public final class StoredState {
     /// Whether a log is as [#found] has left it.
     static boolean isUnused(Snapshot snapshot, long lastIndex) {
         return snapshot.meta().index() == SnapshotMeta.RESTORED_INDEX && lastIndex == SnapshotMeta.RESTORED_INDEX;
+    }
+
+    /// The writer of a member's first v3 store.
+    public interface V3Source {
+        /// Creates the store, with the snapshot's index as its applied index, and flushes it.
+        void writeTo(Path directory) throws IOException;
+    }
+
+    /// Like the method below, with a v3 store.
+    public static void write(
+            Path dataDir,
+            @Nullable Path walDir,
+            MemberIdentity identity,
+            SnapshotMeta meta,
+            StoreImage image,
+            LogRecord.Vote vote,
+            List<LogRecord.Entry> entries,
+            V3Source v3)
+            throws IOException {
+        try (Storage storage = open(dataDir, walDir, identity.raisedTo(V3Log.CLUSTER_VERSION))) {
+            v3.writeTo(storage.v3());
+            SnapshotContent state = out -> {
+                out.write(new V3Header(new V3Mark(meta.index(), 0), null).encode());
+                StoreBytes.write(image, out);
+            };
+            write(storage, meta, state, vote, entries);
+        }
     }
 
     /// Creates a data directory with a snapshot, the log entries after it, and a vote.

@@ -208,14 +208,14 @@ final class V3Applier {
     }
 
     private void applyNow(V3Entry entry, List<CompletableFuture<Object>> results, boolean replaying) {
-        long compacted = data.state().compactRevision();
+        MvccState before = data.state();
         long start = setup.machine().scheduler().nanoTime();
         Applied applied = data.apply(entry);
         commits.record(setup.machine().scheduler().nanoTime() - start, TimeUnit.NANOSECONDS);
         MvccState state = data.state();
         recordDigest(state);
         for (V3Log.Listener listener : listeners) {
-            if (entry.leastRevision() > 0) {
+            if (entry.leastRevision() > 0 || (before.inheriting() && !state.inheriting())) {
                 listener.replaced(state);
             } else {
                 listener.applied(applied.revisions(), state);
@@ -225,7 +225,7 @@ final class V3Applier {
             results.get(i).complete(applied.results().get(i));
         }
         waiters.applied(entry.index());
-        if (state.compactRevision() != compacted && !replaying) {
+        if (state.compactRevision() != before.compactRevision() && !replaying) {
             purge();
         }
     }
@@ -265,6 +265,9 @@ final class V3Applier {
     }
 
     private void recordDigest(MvccState state) {
+        if (state.inheriting()) {
+            return;
+        }
         long digest = (state.digest() * 31 + state.revision()) * 31 + state.compactRevision();
         setup.digests().record(state.appliedIndex(), digest);
     }

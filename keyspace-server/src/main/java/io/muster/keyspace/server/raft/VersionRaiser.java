@@ -42,12 +42,19 @@ final class VersionRaiser {
     }
 
     /// Call often, on the engine's thread.
-    void tick() {
+    ///
+    /// @param hasV3 whether the log has v3 entries
+    void tick(boolean hasV3) {
         if (underWay || engine.status().role() != MemberRole.LEADER) {
             return;
         }
         Map<Long, Integer> announced = announced();
-        if (isNews(announced)) {
+        if (hasV3 && store.cluster().version() < V3Log.CLUSTER_VERSION) {
+            // They come from etcd. No member without v3 can follow this log, so none is waited for.
+            announced.replaceAll((_, _) -> V3Log.CLUSTER_VERSION);
+            underWay = true;
+            var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
+        } else if (isNews(announced)) {
             underWay = true;
             // A new leader may not have applied the addition of a member yet.
             engine.readIndex(this::commit, () -> underWay = false);

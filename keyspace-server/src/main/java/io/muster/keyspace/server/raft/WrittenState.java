@@ -16,7 +16,8 @@ public final class WrittenState {
         this.image = image;
     }
 
-    /// The state in the newest snapshot of a storage; null when this is another one. Forgets the state, so that it
+    /// The state in the newest snapshot of a storage; null when this is another one, or has v3 data.
+    /// Forgets the state, so that it
     /// does not stay in memory when the keyspace changes.
     @Nullable
     StoreImage takeFor(Storage storage) {
@@ -24,7 +25,7 @@ public final class WrittenState {
         image = null;
         boolean isNewest = storage.recovered()
                 .snapshot()
-                .filter(newest -> newest.meta().equals(meta))
+                .filter(newest -> newest.meta().equals(meta) && newest.v3().isEmpty())
                 .isPresent();
         return isNewest ? taken : null;
     }

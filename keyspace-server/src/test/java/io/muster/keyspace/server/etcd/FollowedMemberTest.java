@@ -86,7 +86,7 @@ class FollowedMemberTest {
         Map<String, String> all = Map.of("a", "4", "b", "2", "c", "3");
         assertEquals(all, values(member));
         StoreImage last = member.image();
-        assertTrue(member.takeOver());
+        assertTrue(member.takeOver(_ -> {}));
 
         prepare(old);
         assertEquals(last.root(), stored(old).root());
@@ -122,7 +122,7 @@ class FollowedMemberTest {
         LogWriter log = begun(true);
         show(FIRST, log.bytes(), true);
         FollowedMember member = FollowedMember.begin(old, null);
-        assertFalse(member.takeOver());
+        assertFalse(member.takeOver(_ -> {}));
         assertFalse(Files.exists(old.resolve("muster")));
         log.set("/1/a", "2");
         show(FIRST, log.bytes(), true);
@@ -135,11 +135,11 @@ class FollowedMemberTest {
         show(FIRST, begun(true).bytes(), true);
         Path elsewhere = Files.move(wal, root.resolve("log"));
         FollowedMember member = FollowedMember.begin(old, elsewhere);
-        assertFalse(member.takeOver());
+        assertFalse(member.takeOver(_ -> {}));
         assertFalse(Files.exists(elsewhere.resolve("muster")));
         lock.close();
         assertFalse(member.readOn());
-        assertTrue(member.takeOver());
+        assertTrue(member.takeOver(_ -> {}));
         try (DataDir opened = DataDir.open(old, elsewhere, DataDir.inspect(old).orElseThrow())) {
             assertEquals(elsewhere.resolve("muster"), opened.wal());
         }
@@ -153,7 +153,7 @@ class FollowedMemberTest {
         assertFalse(member.readOn());
         Thread.currentThread().interrupt();
         try {
-            assertThrows(Exception.class, member::takeOver);
+            assertThrows(Exception.class, () -> member.takeOver(_ -> {}));
         } finally {
             assertTrue(Thread.interrupted());
         }
@@ -213,7 +213,7 @@ class FollowedMemberTest {
     }
 
     private static void prepare(Path dataDir) {
-        Takeover.prepare(new DataSettings(dataDir, null, Retention.DEFAULT, 0), "m", false, _ -> {});
+        Takeover.prepare(new DataSettings(dataDir, null, Retention.DEFAULT, 0), "m", false, true, _ -> {});
     }
 
     private static StoreImage stored(Path dataDir) {

@@ -118,6 +118,18 @@ final class LogWriter {
         });
     }
 
+    /// The next entry, which is a v3 request of a user with a current token.
+    LogWriter v3(String user, int field, byte[] request) {
+        return entry(1, EtcdEntry.REQUEST, message(out -> {
+            out.writeByteArray(field, request);
+            out.writeByteArray(100, message(header -> {
+                header.writeUInt64(1, 77);
+                header.writeString(2, user);
+                header.writeUInt64(3, Integer.MAX_VALUE);
+            }));
+        }));
+    }
+
     LogWriter state(long term, long vote, long committed) {
         return record(WalRecord.STATE, numbers(term, vote, committed));
     }

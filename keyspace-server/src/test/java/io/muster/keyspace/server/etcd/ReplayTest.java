@@ -110,7 +110,7 @@ class ReplayTest {
         assertEquals(
                 List.of(
                         new MemberInfo(0xa, "a", List.of("http://a:2"), List.of("http://a:3")),
-                        new MemberInfo(0xd, "", List.of("http://d:1"), List.of())),
+                        new MemberInfo(0xd, "", List.of("http://d:1"), List.of(), true)),
                 List.copyOf(image.members().present().values()));
         assertEquals(List.of(0xbL), List.copyOf(image.members().removed()));
         assertEquals(List.of(0xaL), replay.group().asOf(99).voters());

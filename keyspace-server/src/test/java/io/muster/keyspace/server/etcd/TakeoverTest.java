@@ -170,6 +170,6 @@ class TakeoverTest {
     }
 
     private static void prepare(Path dataDir, @Nullable Path walDir, boolean forceNewCluster) {
-        Takeover.prepare(new DataSettings(dataDir, walDir, Retention.DEFAULT, 0), "m", forceNewCluster, _ -> {});
+        Takeover.prepare(new DataSettings(dataDir, walDir, Retention.DEFAULT, 0), "m", forceNewCluster, true, _ -> {});
     }
 }

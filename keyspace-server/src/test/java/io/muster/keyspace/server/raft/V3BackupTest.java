@@ -42,7 +42,7 @@ class V3BackupTest {
             fill(member, "k", 50);
             var defragmented = member.v3().defragment();
             Path restored = root.resolve("restored");
-            Backup.copy(cluster.dataDir(1), null, restored, (backup, v3) -> {
+            Backup.copy(cluster.dataDir(1), null, restored, _ -> {}, (backup, v3) -> {
                 assertEquals(51, Objects.requireNonNull(v3).revision());
                 StoredState.found(restored, null, identity(cluster), RestoredIndex.bump(backup.image()), v3);
             });

@@ -46,6 +46,26 @@ public record V3Settings(
             2,
             false);
 
+    public V3Settings withVersion(String other) {
+        return new V3Settings(
+                enabled,
+                gateway,
+                other,
+                maxRequestBytes,
+                maxTxnOps,
+                maxConcurrentStreams,
+                keepalive,
+                quotaBytes,
+                autoCompaction,
+                progressNotifyInterval,
+                maxLearners,
+                authToken,
+                authTokenTtl,
+                bcryptCost,
+                minLeaseTtl,
+                extensiveMetrics);
+    }
+
     public boolean servesGateway() {
         return enabled && gateway;
     }
