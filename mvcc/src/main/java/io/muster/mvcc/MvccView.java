@@ -29,6 +29,9 @@ public interface MvccView extends AutoCloseable {
     /// Runs a transaction without puts and deletes, if the identity may.
     Result<TxnResponse> read(TxnRequest request, Identity identity, ResponseMemory memory);
 
+    /// The reads of the console, with the permissions of an identity.
+    Inspector inspect(Identity identity);
+
     /// The events of a range from a revision on. One call does bounded work and ends after the revision that exceeds
     /// `maxBytes`. Permissions are not checked.
     ///

@@ -90,6 +90,11 @@ final class StoreView implements MvccView, Backend.View {
     }
 
     @Override
+    public Inspector inspect(Identity identity) {
+        return new Inspector(keys, stored.auth(), identity);
+    }
+
+    @Override
     public Result<EventPage> events(KeyRange range, long fromRevision, int fromChange, boolean prevKv, long maxBytes) {
         return History.events(keys, range, fromRevision, fromChange, prevKv, maxBytes);
     }

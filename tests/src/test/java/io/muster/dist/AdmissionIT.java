@@ -118,7 +118,12 @@ class AdmissionIT extends AdmissionFixture {
                         "/grpc.health.v1.Health/Watch"),
                 served);
         for (DeclaredRoute each : http) {
-            if (each.route().audience() == Audience.V3_USERS) {
+            if (each.isV3Page()) {
+                String fields = "key=x&action=save&value=x";
+                String response = send(client, each.method(), each.path(token) + "?" + fields, PAGE + FORM, fields);
+                expect(403, each, response);
+                assertTrue(response.contains("<h1>Log in</h1>"), each + ": " + response);
+            } else if (each.route().audience() == Audience.V3_USERS) {
                 String response = send(client, "POST", each.path(token), "", "{\"key\":\"eA==\"}");
                 assertTrue(response.contains("user name is empty"), each + ": " + response);
             }

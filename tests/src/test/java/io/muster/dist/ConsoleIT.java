@@ -1,8 +1,10 @@
 package io.muster.dist;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
@@ -144,7 +146,7 @@ class ConsoleIT extends InBrowser {
         client.set("/plain/%3Cb%3Ebold", "<script>document.title='pwned'</script>");
         browser.scripts(false);
         browser.open(url + "/");
-        browser.all("nav a").getLast().click();
+        browser.find("nav a[href='/keys']").click();
         browser.await("details[data-below='/keys/plain'] summary", "plain/");
         browser.find("details[data-below='/keys/plain'] summary").click();
         browser.find("details[data-below='/keys/plain'] a").click();
@@ -194,10 +196,126 @@ class ConsoleIT extends InBrowser {
     }
 
     @Test
+    void v3KeyIsBrowsedEditedAndComparedAndKeepsItsLease() throws Exception {
+        v3("lease/grant", "{'ID':255,'TTL':3600}");
+        putV3("/shop/web/config", "\r\nport=80\r\nhost=<b>é</b>\r\n".getBytes(StandardCharsets.UTF_8), 255);
+        putV3("/shop/images/logo", new byte[40_000], 0);
+        browser.open(url + "/");
+        browser.find("nav a[href='/kv']").click();
+        browser.await("h1", "All v3 keys");
+        follow("/shop/", "/shop/");
+        browser.find("#prefix").sendKeys("w", Keys.ENTER);
+        browser.await("h1", "/shop/w");
+        follow("web/", "/shop/web/");
+        browser.pictures(PICTURES, "v3-keys");
+        follow("config", "/shop/web/config");
+
+        browser.find("#form summary").click();
+        browser.find("#value").sendKeys("tls=on", Keys.ENTER);
+        putV3("/shop/web/config", "theirs".getBytes(StandardCharsets.UTF_8), 255);
+        browser.find("#form button").click();
+        browser.await("#error", "Another client modified this key.");
+        // the status is 409, which the browser mentions
+        assertEquals(1, browser.complaints().size());
+        browser.find("#form button").click();
+        browser.await("#text", "tls=on");
+        JsonNode stored = getV3("/shop/web/config");
+        assertEquals(
+                "\r\nport=80\r\nhost=<b>é</b>\r\ntls=on\r\n",
+                new String(stored.path("value").binaryValue(), StandardCharsets.UTF_8));
+        assertEquals(255, stored.path("lease").asLong());
+        assertEquals("00000000000000ff", browser.text("#lease"));
+        browser.pictures(PICTURES, "v3-key");
+
+        browser.find(".revisions a").click();
+        browser.await("h1", "Revision");
+        assertEquals("- theirs", browser.text(".diff del"));
+        browser.pictures(PICTURES, "v3-revision");
+
+        browser.open(url + "/kv?prefix=/shop/");
+        follow("What uses the most space?", "Space used by /shop/");
+        assertEquals("images/", browser.text(".sizes tbody a"));
+        browser.pictures(PICTURES, "v3-space");
+    }
+
+    @Test
+    void v3BinaryValueSurvivesItsForm() throws Exception {
+        byte[] bytes = new byte[256];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) i;
+        }
+        putV3("/binary/a\0\n", bytes, 0);
+        browser.open(url + "/kv?prefix=/binary/");
+        follow("a\\x00\\n", "/binary/a");
+        assertTrue(browser.text("#text").startsWith("0000  00 01 02"));
+        browser.find("#form summary").click();
+        browser.pictures(PICTURES, "v3-binary");
+        browser.find("#form button").click();
+        browser.await(".revisions", "The value is unchanged.");
+        assertArrayEquals(bytes, getV3("/binary/a\0\n").path("value").binaryValue());
+
+        browser.find("#delete summary").click();
+        browser.find("button.danger").click();
+        browser.await(".lead", "Key not found.");
+        assertTrue(getV3("/binary/a\0\n").isMissingNode());
+    }
+
+    @Test
+    void v3UsersLogInAndSeeWhatTheyMay() throws Exception {
+        putV3("/crew/note", "ours".getBytes(StandardCharsets.UTF_8), 0);
+        v3("auth/user/add", "{'name':'root','password':'roots'}");
+        v3("auth/user/grant", "{'user':'root','role':'root'}");
+        v3("auth/role/add", "{'name':'crew'}");
+        v3(
+                "auth/role/grant",
+                "{'name':'crew','perm':{'key':'%s','range_end':'%s'}}".formatted(base64("/crew/"), base64("/crew0")));
+        v3("auth/user/add", "{'name':'bob','password':'bobs'}");
+        v3("auth/user/grant", "{'user':'bob','role':'crew'}");
+        v3("auth/enable", "{}");
+        try {
+            browser.open(url + "/kv");
+            logIn("bob", "wrong");
+            browser.await("#error", "Invalid username or password.");
+            browser.pictures(PICTURES, "v3-log-in");
+            logIn("bob", "bobs");
+            browser.await("h1", "bob cannot read these keys");
+            browser.pictures(PICTURES, "v3-refused");
+            follow("/crew/*", "/crew/");
+            follow("note", "/crew/note");
+            assertEquals(0, browser.all("textarea").size(), "bob may not write");
+            browser.find("nav button").click();
+            browser.await("h1", "Log in");
+            // what is refused has status 403, which the browser mentions
+            assertEquals(4, browser.complaints().size());
+        } finally {
+            String token = v3("auth/authenticate", "{'name':'root','password':'roots'}")
+                    .path("token")
+                    .asText();
+            HttpRequest off = HttpRequest.newBuilder(URI.create(url + "/v3/auth/disable"))
+                    .header("Authorization", token)
+                    .POST(BodyPublishers.noBody())
+                    .build();
+            try (HttpClient http = HttpClient.newHttpClient()) {
+                assertEquals(200, http.send(off, BodyHandlers.discarding()).statusCode());
+            }
+        }
+    }
+
+    @Test
     void pagesHaveLandmarksNamesAndContrastAndFitAPhone() throws Exception {
         client.set("/fit/a-rather-long-name.of-some-host.rack-12.eu-central.example", "v".repeat(300));
+        String v3Key = "/fit/a-rather-long-name.of-some-host.rack-12.eu-central.example";
+        putV3(v3Key, "v".repeat(300).getBytes(StandardCharsets.UTF_8), 0);
+        putV3(v3Key, new byte[100], 0);
         for (String path : List.of(
-                "/", "/keys", "/keys/fit", "/keys/fit/a-rather-long-name.of-some-host.rack-12.eu-central.example")) {
+                "/",
+                "/keys",
+                "/keys/fit",
+                "/keys/fit/a-rather-long-name.of-some-host.rack-12.eu-central.example",
+                "/kv?prefix=/fit/",
+                "/kv/key?key=" + v3Key,
+                "/kv/revision?key=" + v3Key,
+                "/kv/space?prefix=/fit/")) {
             browser.phone(false);
             browser.open(url + path);
             // From the bottom: an opened directory loads its keys later, which moves everything below it.
@@ -212,6 +330,36 @@ class ConsoleIT extends InBrowser {
                     browser.run("return document.documentElement.scrollWidth <= window.innerWidth"),
                     () -> path + " is wider than a phone");
         }
+    }
+
+    private static void follow(String link, String headline) {
+        browser.all("main a").stream()
+                .filter(each -> each.getText().equals(link))
+                .findFirst()
+                .orElseThrow()
+                .click();
+        browser.await("h1", headline);
+    }
+
+    private static void putV3(String key, byte[] value, long lease) throws IOException {
+        v3(
+                "kv/put",
+                "{'key':'%s','value':'%s','lease':%d}"
+                        .formatted(base64(key), Base64.getEncoder().encodeToString(value), lease));
+    }
+
+    private static JsonNode getV3(String key) throws IOException {
+        return v3("kv/range", "{'key':'" + base64(key) + "'}").path("kvs").path(0);
+    }
+
+    private static JsonNode v3(String path, String json) throws IOException {
+        V2Client.Reply reply = client.postJson("/v3/" + path, json.replace('\'', '"'));
+        assertTrue(reply.ok(), reply::toString);
+        return reply.json();
+    }
+
+    private static String base64(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void logIn(String name, String password) {

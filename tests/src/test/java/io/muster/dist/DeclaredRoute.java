@@ -34,6 +34,11 @@ record DeclaredRoute(String port, Route route) {
         return route.method().equals(Route.ANY_METHOD) ? "PUT" : route.method();
     }
 
+    /// Whether it is one of the console's v3 pages.
+    boolean isV3Page() {
+        return route.audience() == Audience.V3_USERS && route.path().startsWith("/kv");
+    }
+
     /// A path that the route serves.
     String path(String token) {
         return route.path()

@@ -11,6 +11,10 @@ import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,6 +201,33 @@ class LaunchersIT {
                         .filter(V3_CLASS.asPredicate())
                         .toList(),
                 "a member that is used only for v2 loads nothing of v3");
+    }
+
+    @Test
+    void v2PagesOfTheConsoleLoadNothingOfV3() throws IOException {
+        Path classes = directory.resolve("classes");
+        List<String> program = List.of(
+                "env",
+                "MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 -Xlog:class+load:file=" + classes,
+                image.program("etcd").toString());
+        try (StaticCluster cluster = StaticCluster.start(program, directory, 1)) {
+            assertTrue(cluster.client(0).set("/a", "1").ok());
+            for (String path : List.of("/", "/keys", "/keys/a", "/log-in")) {
+                URLConnection page =
+                        URI.create(cluster.clientUrl(0) + path).toURL().openConnection();
+                page.setRequestProperty("Accept", "text/html");
+                page.setRequestProperty("User-Agent", "a browser");
+                try (InputStream body = page.getInputStream()) {
+                    assertTrue(new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("v3 keys"), path);
+                }
+            }
+        }
+        assertTrue(Files.readString(classes).contains("console.KeyPages"));
+        assertEquals(
+                List.of(),
+                Files.readAllLines(classes).stream()
+                        .filter(V3_CLASS.asPredicate())
+                        .toList());
     }
 
     @Test

@@ -87,7 +87,8 @@ class EtcdSettingsTest {
                         path);
             }
             for (String path : List.of(
-                    "/",
+                    "/keys",
+                    "/log-in",
                     "/v2/keys/",
                     "/%762/keys/",
                     "/v2/members",

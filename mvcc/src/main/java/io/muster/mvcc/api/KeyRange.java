@@ -24,6 +24,18 @@ public record KeyRange(ByteString start, @Nullable ByteString end) {
         return new KeyRange(key, key.concat(ZERO));
     }
 
+    /// The keys that start with these bytes. No key is empty, so the empty prefix starts at a zero byte.
+    public static KeyRange prefix(ByteString prefix) {
+        for (int i = prefix.size() - 1; i >= 0; i--) {
+            if (prefix.byteAt(i) != (byte) 0xff) {
+                byte[] end = prefix.substring(0, i + 1).toByteArray();
+                end[i]++;
+                return new KeyRange(prefix, ByteString.copyFrom(end));
+            }
+        }
+        return new KeyRange(prefix.isEmpty() ? ZERO : prefix, null);
+    }
+
     /// Whether exactly one key is in this range.
     public boolean isSingle() {
         return end != null && end.size() == start.size() + 1 && end.byteAt(start.size()) == 0 && end.startsWith(start);

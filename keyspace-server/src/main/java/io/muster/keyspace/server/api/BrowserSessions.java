@@ -1,20 +1,16 @@
 package io.muster.keyspace.server.api;
 
-import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.console.Doorkeeper;
+import io.muster.keyspace.server.console.SessionCookies;
 import io.muster.keyspace.server.console.Visitor;
 import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.wire.Utf8;
-import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -24,25 +20,17 @@ import org.eclipse.jetty.util.Callback;
 /// The users who logged in on a page of this member. A session ends with its cookie, with the member, after a change
 /// of the password, and when nobody uses it for half a day. It counts for pages alone, never for the APIs.
 final class BrowserSessions implements Doorkeeper {
-    private static final Duration IDLE = Duration.ofHours(12);
-    private static final int OPEN_MAX = 10_000;
-    private static final int ID_BYTES = 24;
-
     private final Authenticator authenticator;
-    private final String cookieName;
-    private final SecureRandom random = new SecureRandom();
-    private final Cache<String, Caller.Known> sessions =
-            Caffeine.newBuilder().maximumSize(OPEN_MAX).expireAfterAccess(IDLE).build();
+    private final SessionCookies<Caller.Known> sessions;
 
-    /// @param memberId part of the cookie's name, because browsers send a cookie to all ports of a host
     BrowserSessions(Authenticator authenticator, long memberId) {
         this.authenticator = authenticator;
-        this.cookieName = "muster-" + Long.toHexString(memberId);
+        this.sessions = new SessionCookies<>("muster", memberId);
     }
 
     @Override
     public Visitor visitor(Request request) {
-        Optional<String> session = id(request).filter(id -> sessions.getIfPresent(id) != null);
+        Optional<String> session = sessions.use(request);
         if (session.isPresent()) {
             return new Person(authenticator, () -> user(session.get()));
         }
@@ -52,7 +40,7 @@ final class BrowserSessions implements Doorkeeper {
 
     // A page that stays open shows nothing more once its visitor has logged out, and does not keep the session alive.
     private Caller user(String session) {
-        Caller.Known known = sessions.policy().getIfPresentQuietly(session);
+        Caller.Known known = sessions.peek(session).orElse(null);
         return known != null && authenticator.isPresent(known) ? known : Caller.GUEST;
     }
 
@@ -76,11 +64,7 @@ final class BrowserSessions implements Doorkeeper {
         };
         authenticator.identify(shown, response, callback, caller -> {
             if (caller instanceof Caller.Known known) {
-                byte[] id = new byte[ID_BYTES];
-                random.nextBytes(id);
-                String session = Base64.getUrlEncoder().encodeToString(id);
-                sessions.put(session, known);
-                Response.putCookie(response, cookie(session, request));
+                sessions.begin(known, request, response);
             }
             service.accept(caller instanceof Caller.Known);
         });
@@ -88,25 +72,7 @@ final class BrowserSessions implements Doorkeeper {
 
     @Override
     public void logOut(Request request, Response response) {
-        id(request).ifPresent(sessions::invalidate);
-        Response.putCookie(
-                response, HttpCookie.build(cookie("", request)).maxAge(0).build());
-    }
-
-    private Optional<String> id(Request request) {
-        return Request.getCookies(request).stream()
-                .filter(cookie -> cookie.getName().equals(cookieName))
-                .map(HttpCookie::getValue)
-                .findFirst();
-    }
-
-    private HttpCookie cookie(String session, Request request) {
-        return HttpCookie.build(cookieName, session)
-                .path("/")
-                .httpOnly(true)
-                .secure(request.isSecure())
-                .sameSite(HttpCookie.SameSite.STRICT)
-                .build();
+        sessions.end(request, response);
     }
 
     private record Person(Authenticator authenticator, Supplier<Caller> caller) implements Visitor {

@@ -6,6 +6,8 @@ import io.javalin.http.HttpResponseException;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.keyspace.server.console.Console;
 import io.muster.keyspace.server.console.ConsoleRoutes;
+import io.muster.keyspace.server.console.V3Console;
+import io.muster.keyspace.server.console.V3ConsoleRoutes;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.gateway.GatewayRoutes;
 import io.muster.keyspace.server.v3.port.V3Port;
@@ -43,6 +45,7 @@ public final class ClientApi implements AutoCloseable {
     private final V3Port v3;
     private final Javalin javalin;
     private @Nullable Console console;
+    private @Nullable V3Console v3Console;
 
     private ClientApi(
             List<HttpServerSetup.Listener> sockets,
@@ -141,7 +144,7 @@ public final class ClientApi implements AutoCloseable {
         // first, because it has most requests
         new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
         if (settings.pages()) {
-            new ConsoleRoutes(this::console).addTo(routes, settings.maxRequestBytes());
+            addConsoleTo(routes);
         }
         new MembersApi(member, dialect, clock).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
@@ -172,11 +175,35 @@ public final class ClientApi implements AutoCloseable {
         });
     }
 
+    private void addConsoleTo(Routes routes) {
+        ConsoleRoutes pages = new ConsoleRoutes(this::console);
+        if (settings.v2() || v3.settings().enabled()) {
+            pages.addAssetsTo(routes);
+        }
+        if (settings.v2()) {
+            pages.addTo(routes, settings.maxRequestBytes());
+        }
+        if (v3.settings().enabled()) {
+            new V3ConsoleRoutes(this::v3Console).addTo(routes, !settings.v2());
+        }
+    }
+
+    private synchronized V3Console v3Console() {
+        if (v3Console == null) {
+            v3Console = new V3Console(member, v3, usage, new Cors(settings.corsOrigins()), settings.v2());
+        }
+        return v3Console;
+    }
+
     // Made for the first browser: what it needs takes a member several MB.
     private synchronized Console console() {
         if (console == null) {
             console = new Console(
-                    member, new BrowserSessions(authenticator, member.id()), usage, new Cors(settings.corsOrigins()));
+                    member,
+                    new BrowserSessions(authenticator, member.id()),
+                    usage,
+                    new Cors(settings.corsOrigins()),
+                    v3.settings().enabled());
         }
         return console;
     }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.api;
 
+import io.muster.keyspace.server.console.V3ConsoleRoutes;
 import io.muster.keyspace.server.web.AllowedHosts;
 import io.muster.keyspace.server.web.ClientLimits;
 import java.util.List;
@@ -29,8 +30,17 @@ public record ClientSettings(
             Dialect.V2_3, 16 << 20, List.of(), AllowedHosts.ANY, ClientLimits.DEFAULT, false, false, true, true);
 
     // Listing what stays open keeps every new route closed.
-    private static final List<String> NOT_V2 =
-            List.of("/health", "/version", "/metrics", "/livez", "/readyz", "/debug", "/v3", "/v3beta");
+    private static final List<String> NOT_V2 = List.of(
+            "/health",
+            "/version",
+            "/metrics",
+            "/livez",
+            "/readyz",
+            "/debug",
+            "/v3",
+            "/v3beta",
+            "/assets",
+            V3ConsoleRoutes.PREFIX);
 
     public ClientSettings {
         corsOrigins = List.copyOf(corsOrigins);

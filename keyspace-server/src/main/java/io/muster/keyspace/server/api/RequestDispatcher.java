@@ -36,11 +36,15 @@ final class RequestDispatcher extends EntryHandler {
             Redirect.toClean(path, request, response, callback);
             return null;
         }
-        // A snapshot is also the only backup of v3 data.
-        if (settings.closes(path.decoded()) && !(path.decoded().equals(SnapshotApi.PATH) && hasV3Data.getAsBoolean())) {
+        if (settings.closes(path.decoded()) && !servesWithoutV2(path.decoded())) {
             PlainText.send(404, "404 page not found\n", response, callback);
             return null;
         }
         return path;
+    }
+
+    // A snapshot is also the only backup of v3 data. Without v2, only the v3 console has a route for "/".
+    private boolean servesWithoutV2(String path) {
+        return path.equals("/") || (path.equals(SnapshotApi.PATH) && hasV3Data.getAsBoolean());
     }
 }

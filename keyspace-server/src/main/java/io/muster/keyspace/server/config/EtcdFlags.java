@@ -206,7 +206,7 @@ public final class EtcdFlags {
                 obeyed("config-file", TEXT, "", "YAML or JSON file that replaces etcd's flags and variables"),
                 obeyed("check-config", SWITCH, "false", "validate flags, certificates and data directory, then exit"),
                 obeyed("version", SWITCH, "false", "print the version and exit"),
-                obeyed("enable-v2", SWITCH, "true", "serve the v2 API and the console"),
+                obeyed("enable-v2", SWITCH, "true", "serve the v2 API and its pages in the console"),
                 obeyed(
                         "v2-deprecation",
                         new Kind.Choice(List.of(

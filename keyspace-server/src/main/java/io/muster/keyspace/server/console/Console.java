@@ -38,6 +38,7 @@ public final class Console implements AutoCloseable {
 
     private final Doorkeeper doorkeeper;
     private final Cors cors;
+    private final boolean v3;
     private final MemberView member;
     private final Assets assets = new Assets();
     private final Overview overview;
@@ -50,12 +51,14 @@ public final class Console implements AutoCloseable {
     private final Template changing;
 
     /// @param cors the other pages that may send forms
-    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors) {
+    /// @param v3 whether the member has pages for v3 keys
+    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, boolean v3) {
         this.member = member;
         this.cors = cors;
+        this.v3 = v3;
         this.doorkeeper = doorkeeper;
         this.overview = new Overview(member);
-        this.keys = new KeyPages(member, assets);
+        this.keys = new KeyPages(member, assets, v3);
         this.writes = new FormWrites(member.keyspace(), usage.pendingWrites);
         this.pages = new PageSender(usage.responseBytes);
         this.live = new LivePages(pages);
@@ -162,7 +165,7 @@ public final class Console implements AutoCloseable {
             ClusterPart cluster = overview.latest();
             String title = cluster.headline() + " – Muster";
             return new ConsolePage(
-                    200, assets, title, cluster.headline() + ".", "/", visitor, cluster, null, null, null, null);
+                    200, assets, v3, title, cluster.headline() + ".", "/", visitor, cluster, null, null, null, null);
         }
         return isKey(path) ? keys.page(key(path), query, visitor) : entry(visitor, query, 200, "", "");
     }
@@ -170,7 +173,7 @@ public final class Console implements AutoCloseable {
     private ConsolePage entry(Visitor visitor, PageFields fields, int status, String name, String error) {
         var entry = new ConsolePage.LogInPart(name, error);
         return new ConsolePage(
-                status, assets, "Log in – Muster", "", fields.get("back"), visitor, null, null, null, null, entry);
+                status, assets, v3, "Log in – Muster", "", fields.get("back"), visitor, null, null, null, null, entry);
     }
 
     private LiveSource updates(String path, PageFields query, Visitor visitor) {
@@ -210,7 +213,7 @@ public final class Console implements AutoCloseable {
         return new Page(page.status(), page.refused() == null ? whole : still, page);
     }
 
-    private static void moveOn(String address, Response response, Callback callback) {
+    static void moveOn(String address, Response response, Callback callback) {
         response.setStatus(303);
         response.getHeaders().put(HttpHeader.LOCATION, address);
         response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");

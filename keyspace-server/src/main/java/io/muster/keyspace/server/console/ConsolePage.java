@@ -5,11 +5,13 @@ import org.jspecify.annotations.Nullable;
 
 /// A page: the frame, and one of its parts.
 ///
+/// @param v3 whether the member has pages for v3 keys
 /// @param announcement the text that a screen reader announces after a change
 /// @param here where to come back to after the log-in
 record ConsolePage(
         int status,
         Assets assets,
+        boolean v3,
         String title,
         String announcement,
         String here,
@@ -24,16 +26,16 @@ record ConsolePage(
     /// @param error why it failed; empty at first
     record LogInPart(String name, String error) {}
 
-    /// [#here] as a query has it.
-    String back() {
-        return PageFields.encode(here);
+    Banner banner() {
+        String user = visitor.isGuarded() ? visitor.name() : "";
+        String logIn = visitor.isGuarded() && user.isEmpty() ? Console.LOG_IN + "?back=" + PageFields.encode(here) : "";
+        return new Banner(true, v3, section(), user, logIn);
     }
 
-    boolean atMembers() {
-        return cluster != null;
-    }
-
-    boolean atKeys() {
-        return directory != null || key != null;
+    private Banner.Section section() {
+        if (cluster != null) {
+            return Banner.Section.MEMBERS;
+        }
+        return directory != null || key != null ? Banner.Section.V2_KEYS : Banner.Section.NONE;
     }
 }

@@ -15,11 +15,15 @@ import java.util.function.Supplier;
 /// @param console called for each request, so that a member that no browser visits need not create it
 public record ConsoleRoutes(Supplier<Console> console) implements RouteHandler {
 
-    /// Adds the routes.
+    /// Adds the route of the files that v2 and v3 pages share.
+    public void addAssetsTo(Routes routes) {
+        routes.add(new Route("GET", "/assets/*", Audience.ANYONE, Body.IGNORED), this);
+    }
+
+    /// Adds the routes of the members and the v2 keys.
     ///
     /// @param maxRequestBytes the size limit of a key's form
     public void addTo(Routes routes, int maxRequestBytes) {
-        routes.add(new Route("GET", "/assets/*", Audience.ANYONE, Body.IGNORED), this);
         for (String path : List.of(Console.DASHBOARD, Console.DASHBOARD + "/*")) {
             page(routes, new Route("GET", path, Audience.ANYONE, Body.IGNORED));
         }

@@ -77,6 +77,10 @@ record KeyForm(
     }
 
     long rows() {
+        return rows(value);
+    }
+
+    static long rows(String value) {
         return Math.clamp(value.lines().count() + 1, ROWS_LEAST, ROWS_MAX);
     }
 

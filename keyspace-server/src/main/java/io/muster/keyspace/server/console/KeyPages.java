@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The pages of keys, as their visitors may see them.
-record KeyPages(MemberView member, Assets assets) {
+record KeyPages(MemberView member, Assets assets, boolean v3) {
     ConsolePage page(Key key, PageFields query, Visitor visitor) {
         return page(key, query, visitor, null);
     }
@@ -79,6 +79,7 @@ record KeyPages(MemberView member, Assets assets) {
         return new ConsolePage(
                 status,
                 assets,
+                v3,
                 KeyLink.shown(key.path()) + " – Muster",
                 latest,
                 KeyLink.address(key),

@@ -36,13 +36,23 @@ record ValueFormat(String id, String name, String text) {
     /// None unless the value is one JSON object or list. A format that exceeds a limit is left out.
     static List<ValueFormat> of(String value) {
         String text = value.strip();
-        if (!text.startsWith("{") && !text.startsWith("[")) {
+        if (!isStructure(text)) {
             return List.of();
         }
         return Stream.of(written(text, JSON, "json", "Indented JSON"), written(text, YAML, "yaml", "YAML"))
                 .flatMap(Optional::stream)
                 .filter(format -> !format.text().equals(text))
                 .toList();
+    }
+
+    /// The value as indented JSON; empty unless it is one JSON object or list within the limits.
+    static Optional<String> indented(String value) {
+        String text = value.strip();
+        return isStructure(text) ? written(text, JSON, "json", "").map(ValueFormat::text) : Optional.empty();
+    }
+
+    private static boolean isStructure(String text) {
+        return text.startsWith("{") || text.startsWith("[");
     }
 
     private static Optional<ValueFormat> written(String text, JsonFactory format, String id, String name) {

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.proxy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.muster.keyspace.server.api.ClientSettings;
+import io.muster.keyspace.server.console.V3ConsoleRoutes;
 import io.muster.keyspace.server.v3.gateway.GatewayPaths;
 import io.muster.keyspace.server.web.EntryHandler;
 import io.muster.keyspace.server.web.Exchange;
@@ -61,7 +62,8 @@ final class ProxyHandler extends EntryHandler {
             Redirect.toClean(path, request, response, callback);
             return null;
         }
-        if (clients.closes(path.decoded()) || (!gateway && GatewayPaths.contains(path.decoded()))) {
+        if (clients.closes(path.decoded())
+                || (!gateway && (GatewayPaths.contains(path.decoded()) || V3ConsoleRoutes.contains(path.decoded())))) {
             answer(404, "404 page not found\n", response, callback);
             return null;
         }

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.v3.call.V3Gate;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Requests;
 import io.muster.keyspace.server.v3.call.V3Responses;
+import io.muster.mvcc.Inspector;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -41,11 +42,16 @@ final class CallAdmission implements V3Dispatcher {
     private final V3Context context;
     private final V3Gate gate;
     private final List<V3Method<?, ?>> methods;
+    private final V3Method<?, ?> range;
 
     CallAdmission(V3Context context, V3Gate gate, List<V3Method<?, ?>> methods) {
         this.context = context;
         this.gate = gate;
         this.methods = methods;
+        this.range = methods.stream()
+                .filter(method -> method.request() instanceof RangeRequest)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override
@@ -59,6 +65,14 @@ final class CallAdmission implements V3Dispatcher {
         return admit(method, request, client)
                 .thenCompose(admitted -> admitted.then(call -> method.handler().apply(request, call)))
                 .exceptionally(fault -> report(method, fault).result());
+    }
+
+    @Override
+    public <A> CompletableFuture<Result<A>> inspect(V3Client client, Function<Inspector, Result<A>> query) {
+        return admit(range, range.request(), client)
+                .thenCompose(admitted -> admitted.then(call ->
+                        context.read(call.identity(), true, view -> query.apply(view.inspect(call.identity())))))
+                .exceptionally(fault -> report(range, fault).result());
     }
 
     @Override

@@ -24,9 +24,6 @@ import org.slf4j.LoggerFactory;
 final class CredentialGate implements V3Gate {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialGate.class);
     private static final String BEARER = "Bearer ";
-    private static final V3Error NAME_ON_GATEWAY = new V3Error(
-            V3Error.Code.INVALID_ARGUMENT,
-            "CommonName of client sending a request against gateway will be ignored and not used as expected");
 
     private final V3Context context;
     private final V3Policy policy;

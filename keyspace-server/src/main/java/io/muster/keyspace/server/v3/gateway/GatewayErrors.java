@@ -12,10 +12,11 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
 
 /// Errors in the forms of etcd 3.4 and 3.5.
-final class GatewayErrors {
+public final class GatewayErrors {
     private GatewayErrors() {}
 
-    static int status(V3Error error) {
+    /// The HTTP status of an error.
+    public static int status(V3Error error) {
         return switch (Code.of(error.code().number())) {
             case INVALID_ARGUMENT, OUT_OF_RANGE -> 400;
             case UNAUTHENTICATED -> 401;

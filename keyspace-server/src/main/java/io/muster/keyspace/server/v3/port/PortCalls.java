@@ -8,6 +8,7 @@ import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Requests;
 import io.muster.keyspace.server.v3.call.V3Responses;
 import io.muster.keyspace.server.v3.call.V3Settings;
+import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The open calls of a client port, by gRPC or the gateway. It passes them to the dispatcher, counts them, and ends
@@ -67,6 +69,13 @@ public final class PortCalls {
             var _ = dispatcher.call(method, request, client).thenAccept(call::respond);
         }
         return call.result;
+    }
+
+    /// Like [V3Dispatcher#inspect].
+    public <A> CompletableFuture<Result<A>> inspect(RemoteClient client, Function<Inspector, Result<A>> query) {
+        return stopping.getAsBoolean()
+                ? CompletableFuture.completedFuture(V3Error.STOPPED.result())
+                : dispatcher.inspect(client, query);
     }
 
     /// Like [V3Dispatcher#open].

@@ -20,6 +20,7 @@ import io.muster.keyspace.server.v3.call.V3Dispatcher;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Requests;
 import io.muster.keyspace.server.v3.call.V3Responses;
+import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
 import io.muster.testing.Eventually;
 import java.io.InputStream;
@@ -34,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A real client port whose v3 calls the test serves itself.
@@ -101,6 +103,11 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
         for (String limit : List.of("grpc-call-bytes", "v3-body-bytes", "response-bytes", "large-response-bytes")) {
             awaitMetric("muster_limit_used{limit=\"" + limit + "\"} 0.0");
         }
+    }
+
+    @Override
+    public <A> CompletableFuture<Result<A>> inspect(V3Client client, Function<Inspector, Result<A>> query) {
+        throw new UnsupportedOperationException("this member has no console");
     }
 
     @Override

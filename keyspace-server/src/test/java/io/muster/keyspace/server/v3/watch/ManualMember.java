@@ -27,12 +27,14 @@ import io.muster.keyspace.server.v3.lease.V3LeaseService;
 import io.muster.keyspace.server.v3.recipes.KeyQueues;
 import io.muster.keyspace.server.v3.recipes.V3ElectionService;
 import io.muster.keyspace.server.v3.recipes.V3LockService;
+import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The services that use watches, all in the test's thread. Each call runs until nothing is left to do, unless the test
@@ -115,6 +117,11 @@ public final class ManualMember implements V3Dispatcher {
     public long metric(String name) {
         return (long)
                 meters.get("etcd_debugging_mvcc_" + name + "_total").gauge().value();
+    }
+
+    @Override
+    public <A> CompletableFuture<Result<A>> inspect(V3Client client, Function<Inspector, Result<A>> query) {
+        throw new UnsupportedOperationException("this member has no console");
     }
 
     @Override

@@ -1,0 +1,56 @@
+package io.muster.keyspace.server.console;
+
+import io.muster.admission.Audience;
+import io.muster.admission.Body;
+import io.muster.admission.Route;
+import io.muster.keyspace.server.page.AcceptHeader;
+import io.muster.keyspace.server.page.PageSender;
+import io.muster.keyspace.server.web.Exchange;
+import io.muster.keyspace.server.web.RouteHandler;
+import io.muster.keyspace.server.web.Routes;
+import java.util.List;
+import java.util.function.Supplier;
+
+/// The routes of the console's v3 pages, which exist only for browsers. Adding them loads no protobuf class.
+///
+/// @param console called for each request, on a thread that may wait
+public record V3ConsoleRoutes(Supplier<V3Console> console) implements RouteHandler {
+    /// The list of keys. All other v3 pages are below it.
+    public static final String PREFIX = "/kv";
+
+    static final String KEY = PREFIX + "/key";
+    static final String REVISION = PREFIX + "/revision";
+    static final String SPACE = PREFIX + "/space";
+    static final String LOG_IN = PREFIX + Console.LOG_IN;
+    static final String LOG_OUT = PREFIX + Console.LOG_OUT;
+
+    /// Whether a clean, decoded path belongs to these pages.
+    public static boolean contains(String path) {
+        return path.equals(PREFIX) || path.startsWith(PREFIX + "/");
+    }
+
+    /// Adds the routes.
+    ///
+    /// @param withMembers whether to serve the page of the members too, because the v2 pages are closed
+    public void addTo(Routes routes, boolean withMembers) {
+        for (String path : List.of(PREFIX, KEY, REVISION, SPACE)) {
+            page(routes, new Route("GET", path, Audience.V3_USERS, Body.IGNORED));
+        }
+        if (withMembers) {
+            page(routes, new Route("GET", "/", Audience.V3_USERS, Body.IGNORED));
+        }
+        page(routes, new Route("POST", KEY, Audience.V3_USERS, Body.flat(Body.DEFAULT_BYTES)));
+        page(routes, new Route("POST", LOG_IN, Audience.V3_USERS, Body.flat(64 << 10)));
+        page(routes, new Route("POST", LOG_OUT, Audience.ANYONE, Body.IGNORED));
+    }
+
+    @Override
+    public void serve(Exchange exchange) {
+        PageSender.later(exchange.request(), exchange.response(), exchange.callback(), () -> console.get()
+                .serve(exchange));
+    }
+
+    private void page(Routes routes, Route route) {
+        routes.add(route, exchange -> AcceptHeader.asks(exchange.request().getHeaders()), this);
+    }
+}
