@@ -17,7 +17,7 @@ umask 022
 mkdir -p "$root/opt" "$root/usr/bin" "$root/usr/local/bin" "$root/etc" "$root/proc" "$root/dev" "$root/sys"
 ln -s usr/bin "$root/bin"
 # where etcd's own images have them, for command lines that say so
-ln -s /opt/muster/bin/etcd /opt/muster/bin/etcdctl "$root/usr/local/bin/"
+ln -s /opt/muster/bin/etcd /opt/muster/bin/etcdctl /opt/muster/bin/etcdutl "$root/usr/local/bin/"
 cp -a "$image" "$root/opt/muster"
 rm -rf "$root/opt/muster/built" "$root/opt/muster/systemd"
 cp "$here/container/entrypoint" "$here/container/healthcheck" "$here/container/token" "$root/usr/bin/"

@@ -107,7 +107,7 @@ sysext() {
     lay_down "$usr/lib/muster"
     rm -r "$usr/lib/muster/systemd"
     mkdir -p "$usr/bin" "$units/fleet.socket.d" "$usr/lib/sysusers.d" "$usr/lib/extension-release.d"
-    for program in discovery-server etcd etcd2 fleetctl fleetd keyspace-server node-agent; do
+    for program in discovery-server etcd etcd2 etcdutl fleetctl fleetd keyspace-server node-agent; do
         ln -s "../lib/muster/bin/$program" "$usr/bin/"
     done
     for unit in discovery-server.service discovery-server.socket etcd.service etcd2.service fleet.service fleet.socket \
@@ -144,8 +144,8 @@ Description: etcd, discovery, cloud-config, fleet and locksmith replacement
  Boots machines from a cloud-config file, forms a cluster through a discovery
  URL, serves the etcd v2 and v3 APIs and schedules systemd units across the
  cluster. Contains keyspace-server (etcd), discovery-server, node-agent
- (coreos-cloudinit), etcdctl, fleetd, fleetctl, locksmithd, locksmithctl and a
- Java runtime.
+ (coreos-cloudinit), etcdctl, etcdutl, fleetd, fleetctl, locksmithd,
+ locksmithctl and a Java runtime.
 CONTROL
 }
 

@@ -4,6 +4,7 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
+import io.muster.keyspace.server.offline.BoltSnapshot;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.store.RestoredIndex;
@@ -80,6 +81,26 @@ final class DataDirCommands {
             throws CommandFailure {
         try {
             begin(cluster, to, file.image(), file.v3().orElse(null), bump);
+            return ExitCode.OK;
+        } catch (UnusableDataDir | IOException | UncheckedIOException e) {
+            throw fault(e);
+        }
+    }
+
+    /// `snapshot restore` of a file in etcd's format.
+    ///
+    /// @param v2 the v2 state that goes with the file
+    ExitCode restore(NewCluster cluster, DataDirPaths to, StoreImage v2, BoltSnapshot file, OptionalLong bump)
+            throws CommandFailure {
+        try {
+            // Before the conversion, which may take minutes.
+            NewCluster.requireUnused(to.data(), to.wal());
+            var _ = RestoredIndex.bump(v2, bump.orElse(0));
+            if (file.isOnlyV2()) {
+                begin(cluster, to, v2, null, bump);
+            } else {
+                file.readV3(to.data(), v3 -> begin(cluster, to, v2, v3, bump));
+            }
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);

@@ -32,8 +32,14 @@ final class FileProgress {
     }
 
     void reading(long position, long length) {
+        at("reading", position, length);
+    }
+
+    /// @param total 0 if it is unknown
+    void at(String step, long done, long total) {
         if (isDue()) {
-            lines.accept(name + ": reading at " + GoText.size(position) + " of " + GoText.size(length));
+            lines.accept(
+                    name + ": " + step + " at " + GoText.size(done) + (total > 0 ? " of " + GoText.size(total) : ""));
         }
     }
 

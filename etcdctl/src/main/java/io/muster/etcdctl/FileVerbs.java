@@ -5,8 +5,10 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Flag;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.server.offline.BoltSnapshot;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -149,11 +151,23 @@ final class FileVerbs {
 
     private static Subtree dump(String file, List<Key> hidden) throws CommandFailure {
         try {
-            SnapshotCommands.refuseV3(file);
+            refuseV3(file);
             return new StoreDump(Instant.now(), hidden).read(Files.readAllBytes(Path.of(file)));
         } catch (IOException e) {
             throw new CommandFailure(
                     ExitCode.BAD_ARGUMENTS, "cannot read snapshot file " + Reason.of(Path.of(file), e));
+        }
+    }
+
+    private static void refuseV3(String file) throws IOException, CommandFailure {
+        // A pipe can be read only once.
+        if (Files.isRegularFile(Path.of(file))) {
+            try (InputStream in = Files.newInputStream(Path.of(file))) {
+                if (BoltSnapshot.isBolt(in.readNBytes(BoltSnapshot.SIGNATURE_BYTES))) {
+                    throw SnapshotCommands.fault(file + " is a v3 snapshot or etcd's v3 store, not a dump of v2 keys;"
+                            + " use etcdctl snapshot restore");
+                }
+            }
         }
     }
 

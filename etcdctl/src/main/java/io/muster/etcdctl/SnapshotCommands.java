@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.muster.etcdctl.SnapshotInput.Checksum;
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.ClusterUnavailable;
 import io.muster.etcdctl.cluster.CommandFailure;
@@ -11,7 +12,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.http.HttpResponse;
 import io.muster.etcdctl.v3.GoText;
 import io.muster.etcdctl.v3.V3Table;
-import io.muster.keyspace.server.offline.EtcdDb;
+import io.muster.keyspace.server.offline.BoltSnapshot;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.JsonWriter;
@@ -30,7 +31,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -47,14 +47,15 @@ final class SnapshotCommands {
     static SnapshotFile.Content fetch(Cluster cluster) throws CommandFailure {
         BytesInMemory bytes = new BytesInMemory();
         download(cluster, "?v3=false", bytes::emptied);
-        return parse(bytes, sender(cluster), SnapshotFile::read);
+        try {
+            return SnapshotFile.read(bytes);
+        } catch (MalformedBytesException e) {
+            throw fault("what " + cluster.list(",") + " sent " + e.getMessage());
+        }
     }
 
-    private static String sender(Cluster cluster) {
-        return "what " + cluster.list(",") + " sent";
-    }
-
-    private static void download(Cluster cluster, String query, Supplier<OutputStream> target) throws CommandFailure {
+    /// Downloads over HTTP.
+    static void download(Cluster cluster, String query, Supplier<OutputStream> target) throws CommandFailure {
         HttpResponse reply;
         try {
             reply = cluster.download("/v2/snapshot" + query, target);
@@ -70,15 +71,33 @@ final class SnapshotCommands {
         }
     }
 
-    static ExitCode save(Cluster cluster, String name, Terminal terminal) throws CommandFailure {
+    /// The source of a snapshot.
+    interface Download {
+        /// Takes the emptied file from `target` at each attempt.
+        void to(Supplier<OutputStream> target) throws CommandFailure, IOException, InterruptedException;
+    }
+
+    static ExitCode save(Download download, String name, Terminal terminal)
+            throws CommandFailure, InterruptedException {
         Path file = Path.of(name);
         Path part = Path.of(name + ".part");
+        FileProgress progress = new FileProgress(name, terminal);
         try {
             Files.deleteIfExists(part);
             try (FileChannel channel = FileChannel.open(part, Set.of(CREATE_NEW, READ, WRITE), FOR_OWNER_ALONE)) {
-                BytesInFile bytes = new BytesInFile(channel, new FileProgress(name, terminal));
-                download(cluster, "", bytes::emptied);
-                var _ = parse(bytes, sender(cluster), SnapshotFile::check);
+                download.to(new BytesInFile(channel, progress)::emptied);
+                var _ = new SnapshotInput("the received snapshot", Checksum.REQUIRED, progress, terminal)
+                        .read(part, new SnapshotInput.Reader<Integer>() {
+                            @Override
+                            public Integer own(SnapshotFile.Bytes bytes) {
+                                return SnapshotFile.check(bytes);
+                            }
+
+                            @Override
+                            public Integer bolt(BoltSnapshot received) throws IOException {
+                                return received.status().hash();
+                            }
+                        });
                 channel.force(true);
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
             } catch (UncheckedIOException e) {
@@ -93,19 +112,36 @@ final class SnapshotCommands {
         return ExitCode.OK;
     }
 
-    private interface Parser<T> {
-        T apply(SnapshotFile.Bytes bytes) throws CommandFailure;
-    }
-
-    private record Status(SnapshotFile.Content content, long size) {}
+    private record Status(int hash, long revision, long keys, long size) {}
 
     static ExitCode status(String name, String format, Terminal terminal) throws CommandFailure {
-        Status status =
-                read(name, terminal, bytes -> new Status(SnapshotFile.readWithoutValues(bytes), bytes.length()));
-        SnapshotFile.Content content = status.content();
-        String hash = Integer.toHexString(content.hash());
-        long index = content.v3().map(V3Dump::revision).orElse(content.image().index());
-        long keys = content.keys() + content.v3().map(V3Dump::keys).orElse(0L);
+        Status status = input(name, Checksum.IF_PRESENT, terminal).read(Path.of(name), new SnapshotInput.Reader<>() {
+            @Override
+            public Status own(SnapshotFile.Bytes bytes) {
+                SnapshotFile.Content content = SnapshotFile.readWithoutValues(bytes);
+                return new Status(
+                        content.hash(),
+                        content.v3()
+                                .map(V3Dump::revision)
+                                .orElse(content.image().index()),
+                        content.keys() + content.v3().map(V3Dump::keys).orElse(0L),
+                        bytes.length());
+            }
+
+            @Override
+            public Status bolt(BoltSnapshot file) throws IOException {
+                BoltSnapshot.Status found = file.status();
+                if (file.isOnlyV2()) {
+                    // etcd's figures would say nothing about this data.
+                    Status v2 = own(file.v2());
+                    return new Status(found.hash(), v2.revision(), v2.keys(), file.fileSize());
+                }
+                return new Status(found.hash(), found.revision(), found.entries(), found.size());
+            }
+        });
+        String hash = Integer.toHexString(status.hash());
+        long index = status.revision();
+        long keys = status.keys();
         String revision = Long.toUnsignedString(index);
         List<String> row = List.of(hash, revision, String.valueOf(keys), GoText.size(status.size()));
         terminal.printLine(
@@ -113,13 +149,13 @@ final class SnapshotCommands {
                     case "simple" -> String.join(", ", row);
                     case "json" -> {
                         JsonWriter json = new JsonWriter().open();
-                        json.member("hash", Integer.toUnsignedLong(content.hash()));
+                        json.member("hash", Integer.toUnsignedLong(status.hash()));
                         json.unsigned("revision", index);
                         json.member("totalKey", keys).member("totalSize", status.size());
                         yield new String(json.close().toByteArray(), StandardCharsets.UTF_8);
                     }
                     case "fields" ->
-                        "\"Hash\" : " + Integer.toUnsignedLong(content.hash()) + "\n\"Revision\" : " + revision
+                        "\"Hash\" : " + Integer.toUnsignedLong(status.hash()) + "\n\"Revision\" : " + revision
                                 + "\n\"Keys\" : " + keys + "\n\"Size\" : " + status.size();
                     case "table" -> V3Table.of(List.of("HASH", "REVISION", "TOTAL KEYS", "TOTAL SIZE"), List.of(row));
                     default -> throw fault("no such format: " + format + "; give simple, json, table or fields");
@@ -127,67 +163,56 @@ final class SnapshotCommands {
         return ExitCode.OK;
     }
 
+    /// The options of `snapshot restore` that concern the file.
+    ///
+    /// @param bump the value of `--bump-revision`
+    record RestoreOptions(OptionalLong bump, boolean markCompacted, boolean skipHashCheck) {}
+
     static ExitCode restore(
-            String name,
-            String member,
-            String founders,
-            String token,
-            List<String> peerUrls,
-            OptionalLong bump,
-            DataDirCommands.DataDirPaths to,
-            Terminal terminal)
+            String name, NewCluster cluster, DataDirCommands.DataDirPaths to, RestoreOptions options, Terminal terminal)
             throws CommandFailure {
+        DataDirCommands directories = new DataDirCommands(terminal);
+        SnapshotInput input = input(name, options.skipHashCheck() ? Checksum.SKIPPED : Checksum.REQUIRED, terminal);
         // The v3 store is copied from the open file.
-        return read(name, terminal, bytes -> {
-            SnapshotFile.Content content = SnapshotFile.read(bytes);
-            try {
-                NewCluster cluster =
-                        NewCluster.of(member, founders, token, peerUrls).withOrigin(content.origin());
-                return new DataDirCommands(terminal).restore(cluster, to, content, bump);
-            } catch (IllegalArgumentException e) {
-                throw fault(String.valueOf(e.getMessage()));
+        SnapshotInput.Reader<ExitCode> restore = new SnapshotInput.Reader<>() {
+            @Override
+            public ExitCode own(SnapshotFile.Bytes bytes) throws CommandFailure {
+                SnapshotFile.Content content = SnapshotFile.read(bytes);
+                return directories.restore(cluster.withOrigin(content.origin()), to, content, options.bump());
             }
-        });
-    }
 
-    /// Fails, naming the content, when the file is etcd's v3 store.
-    static void refuseV3(String name) throws IOException, CommandFailure {
-        Optional<String> v3 = EtcdDb.describe(Path.of(name));
-        if (v3.isPresent()) {
-            throw fault(name + " is not a snapshot of a Muster keyspace, but etcd's v3 store, which holds " + v3.get()
-                    + "; Muster does not migrate v3 data, so use etcd's own tools on this file");
-        }
-    }
-
-    private static <T> T read(String name, Terminal terminal, Parser<T> parser) throws CommandFailure {
-        Path file = Path.of(name);
-        try {
-            refuseV3(name);
-            if (Files.isRegularFile(file)) {
-                try (FileChannel channel = FileChannel.open(file)) {
-                    return parse(new BytesInFile(channel, new FileProgress(name, terminal)), name, parser);
-                } catch (UncheckedIOException e) {
-                    throw e.getCause();
+            @Override
+            public ExitCode bolt(BoltSnapshot file) throws CommandFailure, IOException {
+                // Checks the pages before anything is written.
+                var _ = file.status();
+                if (file.isFromMuster()) {
+                    SnapshotFile.Content v2 = SnapshotFile.read(file.v2());
+                    return directories.restore(cluster.withOrigin(v2.origin()), to, v2.image(), file, options.bump());
                 }
+                if (file.hasStaleV2()) {
+                    terminal.printError("Warning: " + name + " was written by etcd, which has only carried along the v2"
+                            + " data of an earlier Muster snapshot; that data is outdated and is not restored."
+                            + " To get it, restore the earlier snapshot elsewhere and use etcdctl export");
+                }
+                // As in etcd, its revisions continue unless an option says otherwise.
+                OptionalLong bump = options.markCompacted()
+                        ? options.bump()
+                        : OptionalLong.of(options.bump().orElse(0));
+                return directories.restore(cluster.withOrigin(file), to, BoltSnapshot.emptyV2(), file, bump);
             }
-            // A pipe can be read only once.
-            BytesInMemory bytes = new BytesInMemory();
-            Files.copy(file, bytes);
-            return parse(bytes, name, parser);
-        } catch (IOException e) {
-            throw fault("cannot read " + Reason.of(file, e));
-        }
-    }
-
-    private static <T> T parse(SnapshotFile.Bytes bytes, String name, Parser<T> parser) throws CommandFailure {
+        };
         try {
-            return parser.apply(bytes);
-        } catch (MalformedBytesException e) {
-            throw fault(name + " " + e.getMessage());
+            return input.read(Path.of(name), restore);
+        } catch (IllegalArgumentException e) {
+            throw fault(String.valueOf(e.getMessage()));
         }
     }
 
-    private static CommandFailure fault(String message) {
+    private static SnapshotInput input(String name, Checksum checksum, Terminal terminal) {
+        return new SnapshotInput(name, checksum, new FileProgress(name, terminal), terminal);
+    }
+
+    static CommandFailure fault(String message) {
         return new CommandFailure(ExitCode.BAD_ARGUMENTS, "Error: " + message);
     }
 }

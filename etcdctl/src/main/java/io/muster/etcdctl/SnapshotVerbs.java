@@ -4,12 +4,22 @@ import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.etcdctl.line.Flag;
+import io.muster.etcdctl.v3.CallFailure;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Printer.Format;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
+import io.muster.etcdctl.v3.V3Stream;
+import io.muster.grpc.Code;
+import io.muster.grpc.v3.SnapshotRequest;
+import io.muster.grpc.v3.SnapshotResponse;
+import io.muster.keyspace.server.offline.NewCluster;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /// The arguments of the `snapshot` commands.
 final class SnapshotVerbs {
@@ -22,13 +32,17 @@ final class SnapshotVerbs {
             Flag.text("initial-cluster-token", "token of the new cluster").withDefault("etcd-cluster");
     private static final Flag PEER_URLS =
             Flag.text("initial-advertise-peer-urls", "peer URLs of the member").withDefault("http://localhost:2380");
-    private static final Flag SKIP_HASH = Flag.toggle("skip-hash-check", "ignored; the checksum is always verified");
+    private static final Flag SKIP_HASH =
+            Flag.toggle("skip-hash-check", "accept a file without a valid checksum, such as etcd's member/snap/db");
     private static final Flag BUMP = Flag.number(
-                    "bump-revision", "increase the index by exactly this; if omitted, beyond all indexes used before")
+                    "bump-revision",
+                    "increase the revision and the v2 index by exactly this; if omitted, beyond all used before, or by 0 for a file of etcd")
             .withDefault("");
     private static final Flag MARK_COMPACTED =
-            Flag.toggle("mark-compacted", "watches from earlier indexes fail; implied by any increase");
+            Flag.toggle("mark-compacted", "watches from earlier revisions and indexes fail; implied by any increase");
     private static final Flag MAP_SIZE = Flag.number("initial-memory-map-size", "ignored; accepted for compatibility");
+    // A member counts the pages of a large store before it sends the first.
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private SnapshotVerbs() {}
 
@@ -78,14 +92,33 @@ final class SnapshotVerbs {
         return run.words().getFirst();
     }
 
-    private static ExitCode save(Invocation run, Terminal terminal) throws CommandFailure {
+    private static ExitCode save(Invocation run, Terminal terminal) throws CommandFailure, InterruptedException {
         String file = file(run, "save");
         List<String> endpoints = run.options().endpoints();
         if (endpoints.size() > 1) {
             throw Invocation.usage("snapshot must be requested to one selected node, not multiple ["
                     + String.join(" ", endpoints) + "]");
         }
-        return SnapshotCommands.save(run.options().cluster(endpoints), file, terminal);
+        return SnapshotCommands.save(target -> download(run, target), file, terminal);
+    }
+
+    private static void download(Invocation run, Supplier<OutputStream> target)
+            throws CommandFailure, IOException, InterruptedException {
+        V3Options options = run.options();
+        Duration patience = options.hasCommandTimeout() ? options.commandTimeout() : PATIENCE;
+        try (V3Stream<SnapshotResponse> stream =
+                run.client().probeStream(SnapshotRequest.getDefaultInstance(), SnapshotResponse.class)) {
+            OutputStream file = target.get();
+            for (SnapshotResponse part = stream.next(patience); part != null; part = stream.next(patience)) {
+                part.getBlob().writeTo(file);
+            }
+        } catch (CallFailure e) {
+            // A proxy, an earlier release, or a member whose v3 API is closed.
+            if (!e.lacksV3() && e.code() != Code.FAILED_PRECONDITION) {
+                throw e.asFailure();
+            }
+            SnapshotCommands.download(options.cluster(options.endpoints()), "", target);
+        }
     }
 
     private static ExitCode restore(Arguments line, String file, Terminal terminal) throws CommandFailure {
@@ -94,14 +127,18 @@ final class SnapshotVerbs {
         if (line.isSet(MARK_COMPACTED) && bump.equals(OptionalLong.of(0))) {
             throw Invocation.usage("--mark-compacted contradicts --bump-revision 0; omit one of them");
         }
+        NewCluster cluster;
+        try {
+            List<String> peerUrls = List.of(line.text(PEER_URLS).split(",", -1));
+            cluster = NewCluster.of(line.text(NAME), line.text(CLUSTER), line.text(TOKEN), peerUrls);
+        } catch (IllegalArgumentException e) {
+            throw SnapshotCommands.fault(String.valueOf(e.getMessage()));
+        }
         return SnapshotCommands.restore(
                 file,
-                line.text(NAME),
-                line.text(CLUSTER),
-                line.text(TOKEN),
-                List.of(line.text(PEER_URLS).split(",", -1)),
-                bump,
+                cluster,
                 DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)),
+                new SnapshotCommands.RestoreOptions(bump, line.isSet(MARK_COMPACTED), line.isSet(SKIP_HASH)),
                 terminal);
     }
 }

@@ -116,6 +116,11 @@ class EtcdctlIT {
             member.requireAlive();
         }
         String status = ok(third, "snapshot", "status", file, "-w", "json");
+        String etcdutl = Image.current().program("etcdutl").toString();
+        assertEquals(
+                status,
+                Command.run(directory, etcdutl, "snapshot", "status", file, "-w", "json")
+                        .output());
         assertTrue(
                 status.matches("\\{\"hash\":\\d+,\"revision\":\\d+,\"totalKey\":2\\d,\"totalSize\":"
                         + Files.size(Path.of(file)) + "}\n"),

@@ -40,6 +40,7 @@ class PackageIT {
                 Command.run(directory, "dpkg-deb", "--contents", first.debian().toString());
         for (String path : List.of(
                 "usr/bin/etcd",
+                "usr/bin/etcdutl",
                 "usr/share/doc/muster/examples/flatcar.ign",
                 "usr/share/man/man1/etcd.1.gz",
                 "usr/share/bash-completion/completions/etcdctl",
@@ -101,6 +102,7 @@ class PackageIT {
                 List.of("etcd", "--version"),
                 List.of("etcd2", "--version"),
                 List.of("etcdctl", "--version"),
+                List.of("etcdutl", "version"),
                 List.of("fleetctl", "--version"),
                 List.of("locksmithctl", "--version"),
                 List.of("node-agent", "explain", "hostname"))) {

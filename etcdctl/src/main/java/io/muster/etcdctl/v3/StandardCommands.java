@@ -136,8 +136,7 @@ public final class StandardCommands {
                                 "",
                                 NONE,
                                 run -> UserCommands.authStatus(run))),
-                leaf("version", "print the version", "", NONE, StandardCommands::version)
-                        .printingText());
+                version("etcdctl"));
     }
 
     private static V3Command lease() {
@@ -251,8 +250,14 @@ public final class StandardCommands {
     }
 
     // The version whose options and output these commands have.
-    private static ExitCode version(Invocation run) {
-        run.printer().line("etcdctl version: 3.5.30\nAPI version: 3.5");
+    /// The command `version` of a program.
+    public static V3Command version(String program) {
+        return leaf("version", "print the version", "", NONE, run -> version(program, run))
+                .printingText();
+    }
+
+    private static ExitCode version(String program, Invocation run) {
+        run.printer().line(program + " version: 3.5.30\nAPI version: 3.5");
         return ExitCode.OK;
     }
 }

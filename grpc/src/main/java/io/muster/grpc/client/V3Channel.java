@@ -3,6 +3,7 @@ package io.muster.grpc.client;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -151,7 +152,11 @@ public final class V3Channel implements AutoCloseable {
     /// The same with other settings, and also for the Snapshot stream.
     public Call open(Message request, Options options) throws InterruptedException {
         var method = RequestMethods.of(request);
-        var stream = ClientCalls.blockingBidiStreamingCall(channel(options), method, CallOptions.DEFAULT);
+        // A blocking write waits for onReady, which gRPC only reports on calls that stream their requests.
+        var streaming = method.toBuilder()
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .build();
+        var stream = ClientCalls.blockingBidiStreamingCall(channel(options), streaming, CallOptions.DEFAULT);
         Call call = new Call(stream, options.timeout());
         call.send(request);
         if (method.getType().clientSendsOneMessage() && !call.timedOut) {

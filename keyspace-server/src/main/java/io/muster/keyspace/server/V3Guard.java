@@ -43,10 +43,10 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
         boolean servesV2 = config.clients().v2();
         Optional<EtcdOrigin> etcd = EtcdOrigin.parse(origin);
         if (config.v3Requested() || etcd.filter(EtcdOrigin::complete).isPresent()) {
-            return new V3Policy(servesV2, Optional::empty);
+            return new V3Policy(servesV2, Optional::empty, origin);
         }
         Optional<String> replaced = etcd.flatMap(V3Guard::v3Refusal);
-        return new V3Policy(servesV2, () -> replaced.isPresent() || servesV2 ? replaced : closedPort(member));
+        return new V3Policy(servesV2, () -> replaced.isPresent() || servesV2 ? replaced : closedPort(member), origin);
     }
 
     private static Optional<String> v3Refusal(EtcdOrigin origin) {

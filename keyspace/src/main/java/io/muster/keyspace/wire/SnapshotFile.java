@@ -5,14 +5,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 
 /// A store in a file that can be copied, as `/v2/snapshot` returns it. It has eight bytes that identify the
 /// format, the bytes of [SnapshotCodec], and the SHA-256 of everything before. So a truncated file is
 /// detected. Format 2 has a text before the store, which describes the etcd that the data comes from.
-/// Format 3 has that text too, and then both stores in the layout of [V3Header].
+/// Format 3 has that text too, and then both stores in the layout of [V3Header]. It is only read.
 public final class SnapshotFile {
     private static final byte[] BEGINNING = "MUSTSNP1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] WITH_ORIGIN = "MUSTSNP2".getBytes(StandardCharsets.US_ASCII);
@@ -37,22 +36,14 @@ public final class SnapshotFile {
 
     /// The same with an origin. Unless that is empty, builds of cluster version 1 cannot read the file.
     public static void write(String origin, State state, ByteSink to) {
-        write(origin.isEmpty() ? BEGINNING : WITH_ORIGIN, origin, state, to);
-    }
-
-    /// The same for a state that starts with a [V3Header] and contains the v3 store.
-    public static void writeWithV3(String origin, State state, ByteSink to) {
-        write(WITH_V3, origin, state, to);
-    }
-
-    private static void write(byte[] format, String origin, State state, ByteSink to) {
+        byte[] format = origin.isEmpty() ? BEGINNING : WITH_ORIGIN;
         MessageDigest digest = digest();
         ByteSink counted = (bytes, offset, count) -> {
             digest.update(bytes, offset, count);
             to.take(bytes, offset, count);
         };
         counted.take(format, 0, format.length);
-        if (!Arrays.equals(format, BEGINNING)) {
+        if (!origin.isEmpty()) {
             new ByteWriter(128).string(origin).drainTo(counted);
         }
         state.writeTo(counted);

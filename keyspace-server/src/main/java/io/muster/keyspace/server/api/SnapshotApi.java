@@ -8,6 +8,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.bolt.BoltExport;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.web.Exchange;
@@ -20,8 +21,8 @@ import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 
 /// `GET /v2/snapshot`, an API of Muster alone. It returns the whole keyspace with users, roles and indices as
-/// one [SnapshotFile]. The file contains every write acknowledged before the request. With access control,
-/// only root may read it. With `?v3=false`, it omits the v3 store.
+/// one [SnapshotFile], or with v3 data as a [BoltExport]. The file contains every write acknowledged before the
+/// request. With access control, only root may read it. With `?v3=false`, it omits the v3 store.
 final class SnapshotApi {
     static final String PATH = "/v2/snapshot";
 
@@ -80,7 +81,7 @@ final class SnapshotApi {
         boolean raised = member.cluster().version() > ClusterRecord.FIRST_VERSION;
         ByteSink client = LargeResponse.sink(context.outputStream());
         if (state.v3Bytes() > 0) {
-            SnapshotFile.writeWithV3(origin, state::copyTo, client);
+            BoltExport.of(state, origin).write(client);
         } else {
             SnapshotFile.write(raised ? origin : "", state::copyTo, client);
         }

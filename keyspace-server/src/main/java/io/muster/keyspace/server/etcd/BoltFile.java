@@ -1,8 +1,17 @@
 package io.muster.keyspace.server.etcd;
 
+import static io.muster.keyspace.server.bolt.BoltPages.BRANCH;
+import static io.muster.keyspace.server.bolt.BoltPages.ELEMENT;
+import static io.muster.keyspace.server.bolt.BoltPages.HEADER;
+import static io.muster.keyspace.server.bolt.BoltPages.LEAF;
+import static io.muster.keyspace.server.bolt.BoltPages.MAGIC;
+import static io.muster.keyspace.server.bolt.BoltPages.META_FIELDS;
+import static io.muster.keyspace.server.bolt.BoltPages.VERSION;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.muster.keyspace.server.bolt.BoltPages;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,37 +31,33 @@ import org.jspecify.annotations.Nullable;
 /// lock, and checks every offset, so a damaged file gives [Damage].
 ///
 /// A running etcd reuses pages two transactions after it replaced them. That can look like damage; see [#hasChanged].
-final class BoltFile implements Closeable {
-    private static final int MAGIC = 0xED0CDAED;
-    private static final int VERSION = 2;
-    private static final int HEADER = 16;
-    private static final int ELEMENT = 16;
-    private static final int META = 56;
-    private static final int BRANCH = 1;
-    private static final int LEAF = 2;
+public final class BoltFile implements Closeable {
     private static final int MIN_PAGE = 512;
     private static final int MAX_PAGE = 1 << 16;
     private static final int MAX_DEPTH = 64;
+    private static final int MAX_BUCKETS = 256;
+    // A value is copied several times while its page is held.
+    private static final long MAX_READ = Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30);
 
     private final Path file;
     private final FileChannel channel;
     private final Meta meta;
-    private final Map<String, Item> buckets = new HashMap<>();
+    private final Map<ByteString, Item> buckets = new LinkedHashMap<>();
 
     /// An entry of a bucket.
     ///
     /// @param offset the position of the value in the file, for [#read]
-    record Item(ByteString key, ByteString value, long offset) {}
+    public record Item(ByteString key, ByteString value, long offset) {}
 
     /// The receiver of a bucket's entries.
     @FunctionalInterface
-    interface Visitor {
+    public interface Visitor {
         void visit(Item item) throws IOException;
     }
 
     /// The parser of a value.
     @FunctionalInterface
-    interface Decoder<T> {
+    public interface Decoder<T> {
         T decode(ByteString value) throws InvalidProtocolBufferException;
     }
 
@@ -67,6 +73,10 @@ final class BoltFile implements Closeable {
             return Short.toUnsignedInt(bytes.getShort(10));
         }
 
+        int overflow() {
+            return bytes.getInt(12);
+        }
+
         long child(int element) {
             return bytes.getLong(HEADER + element * ELEMENT + 8);
         }
@@ -79,7 +89,7 @@ final class BoltFile implements Closeable {
         if (meta.pages < 0 || meta.pages > Math.min(channel.size() / meta.pageSize, Integer.MAX_VALUE)) {
             throw new Damage(file, "it is truncated to " + channel.size() + " bytes");
         }
-        new Walk(item -> buckets.put(item.key.toStringUtf8(), item)).run(page(meta.root));
+        new Walk(this::addBucket).run(page(meta.root));
         // bbolt creates a file with transactions 0 and 1, and etcd's first one adds buckets.
         if (buckets.isEmpty() && meta.transaction > 1) {
             throw new Damage(file, "it has no buckets");
@@ -87,7 +97,7 @@ final class BoltFile implements Closeable {
     }
 
     /// Opens the file at its newest transaction.
-    static BoltFile open(Path file) throws IOException {
+    public static BoltFile open(Path file) throws IOException {
         FileChannel channel = FileChannel.open(file);
         try {
             return new BoltFile(file, channel);
@@ -97,37 +107,36 @@ final class BoltFile implements Closeable {
         }
     }
 
-    /// Whether the file begins like a bbolt file. The rest may be damaged.
-    static boolean isBolt(Path file) throws IOException {
-        try (FileChannel channel = FileChannel.open(file)) {
-            ByteBuffer magic = ByteBuffer.allocate(4).order(ByteOrder.LITTLE_ENDIAN);
-            return channel.read(magic, HEADER) == 4 && magic.getInt(0) == MAGIC;
-        }
+    /// Whether there is such a top-level bucket.
+    public boolean has(String bucket) {
+        return buckets.containsKey(ByteString.copyFromUtf8(bucket));
     }
 
-    /// Whether there is such a top-level bucket.
-    boolean has(String bucket) {
-        return buckets.containsKey(bucket);
+    /// The names of the top-level buckets, in ascending order.
+    public List<ByteString> buckets() {
+        return List.copyOf(buckets.keySet());
+    }
+
+    /// Whether a bucket is missing or has no entries.
+    public boolean isEmpty(String bucket) throws IOException {
+        Item item = buckets.get(ByteString.copyFromUtf8(bucket));
+        return item == null || root(item).count() == 0;
     }
 
     /// Visits the entries of a top-level bucket in ascending order. A missing bucket has none.
-    void forEach(String bucket, Visitor visitor) throws IOException {
+    public void forEach(String bucket, Visitor visitor) throws IOException {
+        forEach(ByteString.copyFromUtf8(bucket), visitor);
+    }
+
+    public void forEach(ByteString bucket, Visitor visitor) throws IOException {
         Item item = buckets.get(bucket);
-        if (item == null) {
-            return;
+        if (item != null) {
+            new Walk(visitor).run(root(item));
         }
-        ByteBuffer value = item.value.asReadOnlyByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
-        if (value.limit() < HEADER) {
-            throw new Damage(file, item.offset, "a bucket without a header");
-        }
-        long root = value.getLong(0);
-        // A small bucket has its only page within the value.
-        Page page = root != 0 ? page(root) : checked(value.slice(HEADER, value.limit() - HEADER), item.offset + HEADER);
-        new Walk(visitor).run(page);
     }
 
     /// The value of a key in a small bucket.
-    <T> Optional<T> find(String bucket, String key, Decoder<T> decoder) throws IOException {
+    public <T> Optional<T> find(String bucket, String key, Decoder<T> decoder) throws IOException {
         List<T> found = new ArrayList<>();
         forEach(bucket, item -> {
             if (item.key.equals(ByteString.copyFromUtf8(key))) {
@@ -137,29 +146,13 @@ final class BoltFile implements Closeable {
         return found.stream().findFirst();
     }
 
-    /// Whether a bucket is missing or has no entries. It reads at most one entry.
-    boolean isEmpty(String bucket) throws IOException {
-        IOException found = new IOException();
-        try {
-            forEach(bucket, _ -> {
-                throw found;
-            });
-            return true;
-        } catch (IOException e) {
-            if (!e.equals(found)) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
     /// The size of all pages, the free ones included.
-    long size() {
+    public long size() {
         return meta.pages * meta.pageSize;
     }
 
     /// Reads a value again.
-    ByteString read(long offset, int length) throws IOException {
+    public ByteString read(long offset, int length) throws IOException {
         return UnsafeByteOperations.unsafeWrap(bytes(offset, length));
     }
 
@@ -171,6 +164,25 @@ final class BoltFile implements Closeable {
     @Override
     public void close() throws IOException {
         channel.close();
+    }
+
+    private void addBucket(Item item) throws Damage {
+        // Only a bucket that fills at most a quarter of a page is stored within its value.
+        if (item.value.size() < HEADER || item.key.size() + item.value.size() > meta.pageSize) {
+            throw new Damage(file, item.offset, "a bucket with an invalid header");
+        }
+        if (buckets.size() == MAX_BUCKETS) {
+            throw new Damage(file, "it has more than " + MAX_BUCKETS + " buckets");
+        }
+        // copied, so that the page is not held
+        ByteString name = ByteString.copyFrom(item.key.toByteArray());
+        buckets.put(name, new Item(name, ByteString.copyFrom(item.value.toByteArray()), item.offset));
+    }
+
+    private Page root(Item bucket) throws IOException {
+        ByteBuffer value = ByteBuffer.wrap(bucket.value.toByteArray()).order(ByteOrder.LITTLE_ENDIAN);
+        long id = value.getLong(0);
+        return id != 0 ? page(id) : checked(value.slice(HEADER, value.limit() - HEADER), bucket.offset + HEADER);
     }
 
     private Optional<Meta> newestMeta() throws IOException {
@@ -186,18 +198,14 @@ final class BoltFile implements Closeable {
     }
 
     private @Nullable Meta metaAt(long offset) throws IOException {
-        if (offset + HEADER + META + Long.BYTES > channel.size()) {
+        if (offset + HEADER + META_FIELDS + Long.BYTES > channel.size()) {
             return null;
         }
-        ByteBuffer bytes = bytes(offset + HEADER, META + Long.BYTES);
-        long fnv = 0xcbf29ce484222325L;
-        for (int i = 0; i < META; i++) {
-            fnv = (fnv ^ Byte.toUnsignedInt(bytes.get(i))) * 0x100000001b3L;
-        }
+        ByteBuffer bytes = bytes(offset + HEADER, META_FIELDS + Long.BYTES);
         int pageSize = bytes.getInt(8);
         boolean isValid = bytes.getInt(0) == MAGIC
                 && bytes.getInt(4) == VERSION
-                && bytes.getLong(META) == fnv
+                && bytes.getLong(META_FIELDS) == BoltPages.checksum(bytes, 0)
                 && pageSize >= MIN_PAGE
                 && pageSize <= MAX_PAGE;
         return isValid ? new Meta(pageSize, bytes.getLong(16), bytes.getLong(40), bytes.getLong(48)) : null;
@@ -214,10 +222,15 @@ final class BoltFile implements Closeable {
             throw new Damage(file, offset, "a page with an invalid header");
         }
         long length = pages * meta.pageSize;
-        if (length > Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE)) {
-            throw new IOException(file + " has a page of " + length + " bytes, which does not fit in memory");
+        if (first.getShort(8) != LEAF) {
+            // The keys of a branch are not needed.
+            length = Math.min(length, HEADER + Short.toUnsignedInt(first.getShort(10)) * ELEMENT);
         }
-        return checked(pages == 1 ? first : bytes(offset, (int) length), offset);
+        if (length > MAX_READ) {
+            throw new IOException(file + " has a page of " + length + " bytes at byte " + offset
+                    + ", which does not fit in memory; it is damaged, or needs a larger heap");
+        }
+        return checked(length <= meta.pageSize ? first : bytes(offset, (int) length), offset);
     }
 
     private Page checked(ByteBuffer bytes, long offset) throws Damage {
@@ -273,10 +286,15 @@ final class BoltFile implements Closeable {
                 long id = page.child(i);
                 Page early = rightEdge.get(id);
                 Page child = early != null ? early : page(id);
-                if (depth == MAX_DEPTH || seen.get((int) id)) {
+                if (depth == MAX_DEPTH) {
                     throw new Damage(file, page.offset, "a cycle of pages");
                 }
-                seen.set((int) id);
+                for (int part = (int) id; part <= id + child.overflow(); part++) {
+                    if (seen.get(part)) {
+                        throw new Damage(file, page.offset, "a cycle of pages, or a page that is used twice");
+                    }
+                    seen.set(part);
+                }
                 visit(child, depth + 1);
             }
         }

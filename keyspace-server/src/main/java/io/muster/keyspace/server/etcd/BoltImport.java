@@ -8,6 +8,8 @@ import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredUser;
 import io.muster.grpc.v3.AlarmMember;
 import io.muster.grpc.v3.KeyValue;
+import io.muster.keyspace.server.bolt.BoltNames;
+import io.muster.keyspace.server.bolt.BoltRevision;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.StoreLoader;
 import io.muster.mvcc.backend.Backend;
@@ -18,12 +20,12 @@ import java.util.List;
 
 /// Copies etcd's buckets into a v3 store: the history with its revisions, leases, users, roles and alarms. Only users,
 /// roles and alarms are held in memory.
-final class BoltImport {
+public final class BoltImport {
     private static final int REPORT_BYTES = 1 << 20;
 
     /// The observer of a long copy, which it can end by throwing.
     @FunctionalInterface
-    interface Progress {
+    public interface Progress {
         /// `total` includes free pages, so `done` may never reach it.
         void at(long done, long total) throws IOException;
     }
@@ -44,12 +46,12 @@ final class BoltImport {
     /// Fills an empty backend, without flushing it. The store has the applied index 0.
     ///
     /// @throws Damage if the file is malformed; the backend must then be discarded
-    static MvccStore load(BoltFile db, Backend into, Progress progress) throws IOException {
+    public static MvccStore load(BoltFile db, Backend into, Progress progress) throws IOException {
         return new BoltImport(db, new StoreLoader(into, compactRevision(db)), progress).run();
     }
 
     /// The index of the last log entry that etcd has recorded in the file; 0 if there is none.
-    static long consistentIndex(BoltFile db) throws IOException {
+    public static long consistentIndex(BoltFile db) throws IOException {
         return db.find(BoltNames.META, BoltNames.CONSISTENT_INDEX, BoltImport::number)
                 .orElse(0L);
     }

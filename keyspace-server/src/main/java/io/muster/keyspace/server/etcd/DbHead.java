@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bolt.BoltNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

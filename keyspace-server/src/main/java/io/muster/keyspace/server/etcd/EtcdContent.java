@@ -48,11 +48,6 @@ public record EtcdContent(MemberInfo member, StoreImage image, EtcdOrigin origin
         new V3Import(directory, origin.version(), progress).copy(scratch, reader);
     }
 
-    /// Whether a file is a v3 snapshot or a `member/snap/db`.
-    public static boolean isBolt(Path file) throws IOException {
-        return Files.isRegularFile(file) && BoltFile.isBolt(file);
-    }
-
     /// Reads a directory without changing it; empty when no original etcd has written it.
     ///
     /// @param walDir the directory of the log; null for a place below `dataDir`. Etcd 0.4 has no other place

@@ -77,6 +77,11 @@ public final class NewCluster {
         return new NewCluster(self, identity, named);
     }
 
+    /// The same member with the origin of a snapshot that etcd saved.
+    public NewCluster withOrigin(BoltSnapshot snapshot) throws IOException {
+        return new NewCluster(self, identity, Optional.of(snapshot.etcdOrigin()));
+    }
+
     public MemberInfo self() {
         return self;
     }
@@ -97,12 +102,7 @@ public final class NewCluster {
     /// The same with a v3 store.
     public void begin(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3) throws IOException {
         Path member = MemberDir.in(dataDir);
-        if (DataDir.isOurs(dataDir) || !files(member, 3).isEmpty()) {
-            throw exists(dataDir);
-        }
-        if (walDir != null && !files(walDir, 1).isEmpty()) {
-            throw exists(walDir);
-        }
+        requireUnused(dataDir, walDir);
         try (Scratch scratch = Scratch.in(dataDir)) {
             Path made = MemberDir.in(scratch.directory());
             StoredState.found(scratch.directory(), walDir, identity, withoutMachines(image), v3);
@@ -118,6 +118,16 @@ public final class NewCluster {
                 Files.delete(file);
             }
             throw e;
+        }
+    }
+
+    /// Fails as [#begin] would if there is data already.
+    public static void requireUnused(Path dataDir, @Nullable Path walDir) throws IOException {
+        if (DataDir.isOurs(dataDir) || !files(MemberDir.in(dataDir), 3).isEmpty()) {
+            throw exists(dataDir);
+        }
+        if (walDir != null && !files(walDir, 1).isEmpty()) {
+            throw exists(walDir);
         }
     }
 

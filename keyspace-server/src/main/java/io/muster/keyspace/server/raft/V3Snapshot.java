@@ -10,12 +10,13 @@ import io.muster.mvcc.MvccView;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// The state of a member that uses v3, in the layout of [V3Header]. It is ready once the v3 store has reached its
 /// entry. A whole state has a view of that store. A local one only flushes it, so that the log before is not needed.
-final class V3Snapshot implements SnapshotContent {
+public final class V3Snapshot implements SnapshotContent {
     // What the rows of one version take in a dump, beyond its logical size.
     private static final long VERSION_BYTES = 160;
 
@@ -35,6 +36,11 @@ final class V3Snapshot implements SnapshotContent {
     /// Call on the thread that applies entries, after those of this state.
     void reached() {
         view.complete(whole ? data.view() : null);
+    }
+
+    /// The v3 store of a whole state that is ready, until [#release].
+    public MvccView store() {
+        return Objects.requireNonNull(view.getNow(null));
     }
 
     @Override

@@ -47,7 +47,7 @@ public final class MemberServices {
         all.add(new V3ElectionService(context, kv, watches, queues));
 
         all.add(new V3ClusterService(context));
-        all.add(new V3MaintenanceService(context));
+        all.add(new V3MaintenanceService(context, policy.origin()));
         all.add(new V3HealthService(context));
 
         this.services = List.copyOf(all);

@@ -15,12 +15,14 @@ import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.keyspace.server.offline.Backup;
+import io.muster.keyspace.server.tls.Digests;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.mvcc.MvccState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,11 +103,14 @@ class V3BackupTest {
         assertEquals(before, fingerprint(cluster.member(1)));
     }
 
+    // Format 3, of older backups: an empty origin, both stores and a checksum.
     private static byte[] save(Member member) {
         SnapshotContent content = await(member.state());
         ByteArrayOutputStream file = new ByteArrayOutputStream();
-        SnapshotFile.writeWithV3("", content::copyTo, file::write);
+        file.writeBytes("MUSTSNP3\0".getBytes(StandardCharsets.US_ASCII));
+        content.copyTo(file::write);
         content.release();
+        file.writeBytes(Digests.sha256().digest(file.toByteArray()));
         return file.toByteArray();
     }
 

@@ -62,6 +62,10 @@ public final class TestStream<Q, A> implements V3Responses<A>, AutoCloseable {
         return TestCluster.await(end);
     }
 
+    public boolean hasEnded() {
+        return end.isDone();
+    }
+
     /// Sets whether the client reads.
     public void setReady(boolean reads) {
         ready = reads;

@@ -37,7 +37,8 @@ public record V3Context(
     /// The identity of the member's own commands.
     public static final Identity MEMBER = Identity.newBuilder().setRoot(true).build();
 
-    private static final V3Error STORE_CLOSED =
+    /// The error of a read whose store was closed under it.
+    public static final V3Error STORE_CLOSED =
             new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
 
     public ResponseHeader header(long revision) {

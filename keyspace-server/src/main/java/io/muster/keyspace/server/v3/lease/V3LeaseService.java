@@ -173,7 +173,10 @@ public final class V3LeaseService implements V3Service {
             if (error != null) {
                 return error.result();
             }
-            long age = context.isLeader() ? 0 : context.log().now().toEpochMilli() - lease.getStampTime();
+            // A lease from a file has no stamp time, and starts with the member.
+            long age = context.isLeader() || lease.getStampTime() == 0
+                    ? 0
+                    : context.log().now().toEpochMilli() - lease.getStampTime();
             return Result.of(response.setGrantedTTL(lease.getTtl())
                     .setTTL(timers.remaining(lease, tracker.millis(), age))
                     .build());

@@ -30,8 +30,6 @@ import io.muster.keyspace.server.v3.call.Requires;
 import io.muster.keyspace.server.v3.call.V3Call;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Method;
-import io.muster.keyspace.server.v3.call.V3Requests;
-import io.muster.keyspace.server.v3.call.V3Responses;
 import io.muster.keyspace.server.v3.call.V3Service;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
@@ -40,26 +38,26 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /// `etcdserverpb.Maintenance`.
 public final class V3MaintenanceService implements V3Service {
     private static final String SERVICE = "etcdserverpb.Maintenance/";
-    private static final V3Error NO_SNAPSHOT = new V3Error(
-            V3Error.Code.UNIMPLEMENTED,
-            "etcdserver: Muster does not serve snapshots in etcd's format; back up with Muster's own"
-                    + " \"etcdctl snapshot save FILE\"");
     private static final V3Error NO_DOWNGRADE = new V3Error(
             V3Error.Code.UNIMPLEMENTED,
             "etcdserver: Muster's cluster version cannot be lowered; to keep a rollback possible, set"
                     + " --max-cluster-version before an upgrade");
 
     private final V3Context context;
+    private final String origin;
+    private final Semaphore snapshots = new Semaphore(SnapshotStream.MAX_STREAMS);
     private final StoreSizes sizes;
     private final Timer defragmentations;
 
-    public V3MaintenanceService(V3Context context) {
+    /// @param origin describes the etcd that the data comes from, for snapshots; may be empty
+    public V3MaintenanceService(V3Context context, String origin) {
+        this.origin = origin;
         this.context = context;
         this.sizes = new StoreSizes(context);
         sizes.bindTo(context.meters());
@@ -123,7 +121,7 @@ public final class V3MaintenanceService implements V3Service {
                         SnapshotRequest.getDefaultInstance(),
                         SnapshotResponse.getDefaultInstance(),
                         Requires.ROOT,
-                        (responses, _) -> refuseSnapshot(responses)));
+                        (responses, call) -> new SnapshotStream(context, origin, snapshots, responses, call)));
     }
 
     private StatusResponse status() {
@@ -210,19 +208,6 @@ public final class V3MaintenanceService implements V3Service {
                         .setHeader(context.header(view.state().revision()))
                         .setHashRevision(isEtcd34() ? 0 : hash.getHashRevision())
                         .build()));
-    }
-
-    private static V3Requests<SnapshotRequest> refuseSnapshot(V3Responses<SnapshotResponse> responses) {
-        responses.fail(NO_SNAPSHOT);
-        return new V3Requests<>() {
-            @Override
-            public CompletionStage<Void> take(SnapshotRequest message) {
-                return completedFuture(null);
-            }
-
-            @Override
-            public void halfClosed() {}
-        };
     }
 
     // Its responses lack later fields, which clients of the JSON gateway would see.

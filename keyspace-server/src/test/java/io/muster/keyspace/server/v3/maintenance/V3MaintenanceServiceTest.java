@@ -26,8 +26,6 @@ import io.muster.grpc.v3.MemberListResponse;
 import io.muster.grpc.v3.MoveLeaderRequest;
 import io.muster.grpc.v3.MoveLeaderResponse;
 import io.muster.grpc.v3.PutRequest;
-import io.muster.grpc.v3.SnapshotRequest;
-import io.muster.grpc.v3.SnapshotResponse;
 import io.muster.grpc.v3.StatusRequest;
 import io.muster.grpc.v3.StatusResponse;
 import io.muster.keyspace.ErrorCode;
@@ -92,11 +90,6 @@ class V3MaintenanceServiceTest {
             assertEquals(
                     V3Error.Code.UNIMPLEMENTED,
                     client.error(DowngradeRequest.getDefaultInstance()).code());
-            V3Error snapshot = client.open(SnapshotRequest.class, SnapshotResponse.class)
-                    .awaitEnd()
-                    .orElseThrow();
-            assertEquals(V3Error.Code.UNIMPLEMENTED, snapshot.code());
-            assertTrue(snapshot.text().contains("etcdctl snapshot save"), snapshot.text());
 
             assertTroubleIsReported(cluster.members().member(1));
         }

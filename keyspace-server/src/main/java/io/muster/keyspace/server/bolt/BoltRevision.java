@@ -1,4 +1,4 @@
-package io.muster.keyspace.server.etcd;
+package io.muster.keyspace.server.bolt;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 /// The position of a change in etcd's history: a key of the bucket `key`, or a compaction mark.
 ///
 /// @param sub the position among the changes of its revision
-record BoltRevision(long main, int sub, boolean isDeletion) {
+public record BoltRevision(long main, int sub, boolean isDeletion) {
     private static final int LENGTH = 2 * Long.BYTES + 1;
     // Leaves room for any number of further changes.
     private static final long MAX_MAIN = Long.MAX_VALUE / 2;
 
-    static BoltRevision parse(ByteString key) throws InvalidProtocolBufferException {
+    public static BoltRevision parse(ByteString key) throws InvalidProtocolBufferException {
         boolean isDeletion = key.size() == LENGTH + 1 && key.byteAt(LENGTH) == 't';
         if (key.size() == LENGTH || isDeletion) {
             ByteBuffer bytes = ByteBuffer.wrap(key.toByteArray());

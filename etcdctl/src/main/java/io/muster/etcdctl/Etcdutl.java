@@ -1,0 +1,53 @@
+package io.muster.etcdctl;
+
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.v3.StandardCommands;
+import io.muster.etcdctl.v3.V3Command;
+import io.muster.etcdctl.v3.V3Options;
+import io.muster.etcdctl.v3.V3Program;
+import io.muster.keyspace.server.process.StandardOutput;
+import java.io.FileDescriptor;
+import java.io.PrintStream;
+import java.util.List;
+
+/// `etcdutl`: the commands of `etcdctl` that work on snapshot files, under the name that etcd 3.5 and 3.6 use.
+public final class Etcdutl {
+    private Etcdutl() {}
+
+    public static void main(String[] args) throws InterruptedException {
+        StandardOutput output = StandardOutput.install(false);
+        PrintStream err = Etcdctl.stream(FileDescriptor.err);
+        Terminal terminal = new Terminal(System.in, System.out, err, Palette.ofProcess());
+        ExitCode code = ExitCode.BAD_ARGUMENTS;
+        try {
+            code = perform(List.of(args), terminal);
+        } catch (CommandFailure e) {
+            terminal.printError(e.lines());
+            code = e.code();
+        } catch (OutOfMemoryError e) {
+            terminal.printError("Error: the data does not fit in the heap: raise it with MUSTER_JAVA_OPTS=-Xmx<size>");
+        }
+        System.out.flush();
+        err.flush();
+        Runtime.getRuntime().halt(output.exitCode(code.number()));
+    }
+
+    private static ExitCode perform(List<String> args, Terminal terminal) throws CommandFailure, InterruptedException {
+        List<V3Command> commands = List.of(
+                V3Command.group(
+                        "snapshot",
+                        "inspect and restore snapshots",
+                        SnapshotVerbs.status(terminal),
+                        SnapshotVerbs.restore(terminal)),
+                StandardCommands.version("etcdutl"));
+        V3Host host = new V3Host(System.getenv(), terminal, true);
+        return new V3Program(
+                        "etcdutl",
+                        "etcdutl works on snapshot files, without a running member.",
+                        commands,
+                        List.of(V3Options.WRITE_OUT),
+                        host)
+                .run(host.exact(args));
+    }
+}
