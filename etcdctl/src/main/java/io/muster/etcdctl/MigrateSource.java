@@ -56,6 +56,9 @@ record MigrateSource(Cluster cluster, boolean skipHidden) implements V2Source {
             StoreImage image = SnapshotCommands.fetch(cluster).image();
             return V2Keys.of(image.index(), image.root(), prefix);
         } catch (CommandFailure e) {
+            if (e.lines().contains("cluster is unavailable")) {
+                throw e;
+            }
             throw new CommandFailure(
                     ExitCode.BAD_ARGUMENTS,
                     e.lines().strip() + "\nmigrate reads a v2 snapshot, which needs a Muster member and, with"

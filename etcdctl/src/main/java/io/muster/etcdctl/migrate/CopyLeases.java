@@ -1,6 +1,7 @@
 package io.muster.etcdctl.migrate;
 
 import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.http.Deadline;
 import io.muster.etcdctl.migrate.V2Keys.Expiry;
 import io.muster.etcdctl.migrate.V3Calls.Reply;
 import io.muster.grpc.Code;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyLeases {
     private static final int CONCURRENT_CALLS = 128;
     private static final int REVOKE_ATTEMPTS = 3;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(3);
 
     private final V3Calls v3;
     private final Clock clock;
@@ -55,9 +58,14 @@ final class CopyLeases {
         return Math.max(1, left.plusNanos(999_999_999).toSeconds());
     }
 
-    void grant() throws CommandFailure {
+    void grant(Consumer<String> progress) throws CommandFailure {
+        Deadline report = Deadline.in(PROGRESS_INTERVAL);
         for (List<Expiry> batch : batches(List.copyOf(ids.keySet()))) {
             Report.stopIfInterrupted();
+            if (report.hasPassed()) {
+                progress.accept("granted " + requested.size() + " of " + count() + " leases");
+                report = Deadline.in(PROGRESS_INTERVAL);
+            }
             requested.addAll(batch);
             Optional<Reply.Failed> error = firstError(batch, this::grant);
             if (error.isPresent()) {

@@ -97,7 +97,7 @@ public record Migration(V2Source v2, V3Calls v3, Options options, Host host) {
         host.catchSignals();
         Outcome outcome = null;
         try {
-            leases.grant();
+            leases.grant(host::printError);
             Report.stopIfInterrupted();
             outcome = txn.commit();
             return outcome;
