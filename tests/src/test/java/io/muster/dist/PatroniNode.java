@@ -15,20 +15,22 @@ import java.util.Optional;
 
 /// Debian's Patroni with its PostgreSQL, run as the user `postgres`.
 final class PatroniNode implements AutoCloseable {
+    private final String scope;
     private final String name;
     private final Path directory;
     private final int port = Ports.free(2);
-    private final ServerProcess process;
+    private ServerProcess process;
 
     /// @param section `etcd` or `etcd3`; also the name of the Patroni cluster
     /// @param hosts `host:port` of the members, separated by commas
     PatroniNode(Path parent, String section, String hosts, int number) throws IOException {
+        scope = section;
         name = section + "-" + number;
         directory = Files.createDirectories(parent.resolve(name));
         Files.setOwner(
                 directory,
                 directory.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("postgres"));
-        Path config = Files.writeString(directory.resolve("patroni.yml"), """
+        Files.writeString(config(), """
                 scope: %s
                 name: %s
                 %s:
@@ -51,7 +53,11 @@ final class PatroniNode implements AutoCloseable {
                     replication: {username: replicator, password: secret}
                   parameters: {unix_socket_directories: '', shared_buffers: 16MB, fsync: 'off'}
                 """.formatted(
-                section, name, section, hosts, port + 1, port + 1, port, port, directory, programs(), directory));
+                section, name, section, hosts, apiPort(), apiPort(), port, port, directory, programs(), directory));
+        start();
+    }
+
+    void start() {
         process = ServerProcess.start(
                 name,
                 directory,
@@ -62,7 +68,12 @@ final class PatroniNode implements AutoCloseable {
                         "--regid=postgres",
                         "--init-groups",
                         Prerequisites.program("patroni", "patroni").toString(),
-                        config.toString()));
+                        config().toString()));
+    }
+
+    /// Sends SIGTERM to Patroni alone, as its systemd unit does.
+    void stop() {
+        process.stop(Duration.ofMinutes(1));
     }
 
     /// The directory of PostgreSQL's programs.
@@ -82,6 +93,22 @@ final class PatroniNode implements AutoCloseable {
 
     String name() {
         return name;
+    }
+
+    String scope() {
+        return scope;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    Path config() {
+        return directory.resolve("patroni.yml");
+    }
+
+    int apiPort() {
+        return port + 1;
     }
 
     /// The output of a statement; empty if it fails.
