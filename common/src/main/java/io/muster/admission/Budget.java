@@ -37,6 +37,11 @@ public class Budget {
         return false;
     }
 
+    /// Takes units even beyond the limit, for what exists already.
+    public final void force(long units) {
+        used.addAndGet(units);
+    }
+
     public final void leave() {
         leave(1);
     }

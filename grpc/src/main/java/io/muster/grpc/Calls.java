@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,12 @@ final class Calls extends HandlerRegistry {
                 .build();
     }
 
+    /// A call whose request may still be served after its end, for example while it waits for a quorum.
+    interface Working {
+        /// Completes when the last request is served. For the connection's thread.
+        CompletionStage<?> served();
+    }
+
     private interface Opening<Q, A> {
         ServerCall.Listener<Q> open(ServerCall<Q, A> call, GrpcCaller caller);
     }
@@ -149,16 +156,29 @@ final class Calls extends HandlerRegistry {
                 case Entrance.Entry.Admitted admitted -> {
                     CountedCall<Q, A> counted = new CountedCall<>(call);
                     connection.callBegins();
+                    ServerCall.Listener<Q> listener = opening.open(counted, caller);
                     yield counted.telling(
                             outcome -> {
+                                if (listener instanceof Working working) {
+                                    countUntil(working.served().toCompletableFuture(), headers);
+                                }
                                 connection.callEnds();
                                 admitted.end().accept(outcome);
                                 ended.complete(null);
                             },
-                            opening.open(counted, caller));
+                            listener);
                 }
             };
         };
+    }
+
+    // Clients that cancel and retry would otherwise fill the heap with calls that no budget counts.
+    private void countUntil(CompletableFuture<?> served, Metadata headers) {
+        if (!served.isDone() && !limits.policy().strict()) {
+            long bytes = (long) StreamGuard.CALL_BYTES + headers.toString().length();
+            limits.callBytes().force(bytes);
+            var _ = served.whenComplete((_, _) -> limits.callBytes().leave(bytes));
+        }
     }
 
     private static Metadata.Key<String> headerKey(String name) {

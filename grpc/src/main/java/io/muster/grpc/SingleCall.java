@@ -6,13 +6,14 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.muster.admission.Allowance;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one question and one answer.
 final class SingleCall<Q extends MessageLite, A extends MessageLite>
-        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> {
+        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> implements Calls.Working {
     private final ServerCall<?, A> call;
     private final GrpcCaller caller;
     private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server;
@@ -20,6 +21,7 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite>
     private final Allowance output;
     private @Nullable Q question;
     private boolean decided;
+    private CompletableFuture<?> served = CompletableFuture.completedFuture(null);
 
     SingleCall(
             ServerCall<?, A> call,
@@ -58,7 +60,18 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite>
         CompletionStage<GrpcReply<A>> reply = server.apply(question, caller);
         decided = true;
         question = null;
-        var _ = reply.whenComplete(this::respond);
+        // Not a stage of the reply, which would keep the response on the heap while it is sent.
+        CompletableFuture<?> responded = new CompletableFuture<>();
+        served = responded;
+        var _ = reply.whenComplete((outcome, fault) -> {
+            responded.complete(null);
+            respond(outcome, fault);
+        });
+    }
+
+    @Override
+    public CompletionStage<?> served() {
+        return served;
     }
 
     @Override

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// gRPC reports only that it has sent everything. So it gets the messages in batches, and each batch counts against
 /// the response budget until then.
 final class StreamCall<Q extends MessageLite, A extends MessageLite>
-        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> implements Stream.Answers<A> {
+        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> implements Stream.Answers<A>, Calls.Working {
     // What may wait for a client of a strict port, in addition to the batch that is being sent.
     private static final long WAITING_BYTES_MAX = 1 << 20;
 
@@ -87,6 +87,11 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
                 abort(fault.toString());
             }
         });
+    }
+
+    @Override
+    public CompletionStage<?> served() {
+        return taken;
     }
 
     // gRPC reports this as soon as it has delivered the last message.

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 /// gRPC, which reports only complete messages. For the connection's thread.
 final class StreamGuard extends Http2FrameListenerDecorator {
     // The objects of Netty and gRPC, and the free bytes for input and output.
-    private static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
+    static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
 
     // Time for a client to close its side of a call that the server has ended.
     private static final int LINGER_SECONDS = 1;

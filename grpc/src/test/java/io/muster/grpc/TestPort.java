@@ -104,7 +104,8 @@ final class TestPort implements AutoCloseable {
                     streams.add(served);
                     return served;
                 });
-        services.single(LOCK, Audience.ANYONE, (_, _) -> new CompletableFuture<>())
+        services.single(LOCK, Audience.ANYONE, (request, caller) -> caller.ended()
+                        .thenApply(_ -> GrpcReply.of(request)))
                 .declareWaiting(LOCK.name());
         grpc = new GrpcPort(() -> services, limits, (_, _, _) -> new Entrance.Entry.Admitted(_ -> {}));
         connector = new ServerConnector(

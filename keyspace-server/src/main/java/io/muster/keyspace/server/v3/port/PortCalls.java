@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -63,12 +64,13 @@ public final class PortCalls {
     /// Like [V3Dispatcher#call]. The client's memory covers the response.
     public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
             V3Method.Unary<Q, A> method, Q request, RemoteClient client) {
-        OpenUnary<A> call = new OpenUnary<>(meters.of(method), client);
+        CompletableFuture<Result<A>> result = new CompletableFuture<>();
+        OpenUnary<A> call = new OpenUnary<>(meters.of(method), client, result);
         if (call.begin()) {
             call.counters.received(request);
             var _ = dispatcher.call(method, request, client).thenAccept(call::respond);
         }
-        return call.result;
+        return result;
     }
 
     /// Like [V3Dispatcher#inspect].
@@ -139,10 +141,13 @@ public final class PortCalls {
     }
 
     private final class OpenUnary<A extends Message> extends Open {
-        final CompletableFuture<Result<A>> result = new CompletableFuture<>();
+        // Null once it is complete: the call stays open until its client has read the response, and only the encoded
+        // bytes count against the budget.
+        private final AtomicReference<@Nullable CompletableFuture<Result<A>>> pending;
 
-        OpenUnary(CallMeters.OfMethod counters, RemoteClient client) {
+        OpenUnary(CallMeters.OfMethod counters, RemoteClient client, CompletableFuture<Result<A>> result) {
             super(counters, client);
+            this.pending = new AtomicReference<>(result);
         }
 
         void respond(Result<A> outcome) {
@@ -155,7 +160,10 @@ public final class PortCalls {
                                     : ok.value().getSerializedSize());
                     if (noRoom != null) {
                         fail(noRoom);
-                    } else if (!result.isDone()) {
+                        return;
+                    }
+                    CompletableFuture<Result<A>> result = pending.getAndSet(null);
+                    if (result != null) {
                         status = 0;
                         counters.sent(ok.value());
                         result.complete(ok);
@@ -167,7 +175,8 @@ public final class PortCalls {
 
         @Override
         void fail(V3Error error) {
-            if (!result.isDone()) {
+            CompletableFuture<Result<A>> result = pending.getAndSet(null);
+            if (result != null) {
                 status = error.code().number();
                 result.complete(error.result());
             }

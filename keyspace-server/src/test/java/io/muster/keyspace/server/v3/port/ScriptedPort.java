@@ -23,6 +23,7 @@ import io.muster.keyspace.server.v3.call.V3Responses;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
 import io.muster.testing.Eventually;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -97,6 +98,18 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
                 return new String(metrics.readAllBytes(), StandardCharsets.UTF_8).contains("\n" + line + "\n");
             }
         });
+    }
+
+    /// The present use of a budget.
+    public double used(String limit) throws IOException {
+        String prefix = "muster_limit_used{limit=\"" + limit + "\"} ";
+        try (InputStream metrics = uri("/metrics").toURL().openStream()) {
+            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith(prefix))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(prefix.length())))
+                    .sum();
+        }
     }
 
     public void awaitEmptyBudgets() {

@@ -46,6 +46,8 @@ import io.muster.keyspace.server.web.ClientLimits;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
+import io.muster.testing.Eventually;
+import java.lang.ref.WeakReference;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -186,6 +188,44 @@ class V3PortTest {
         awaitEnd(second.client());
         first.respond(EMPTY);
         second.respond(EMPTY);
+    }
+
+    @Test
+    void cancelledCallsCountUntilTheyAreServed() throws Exception {
+        ManagedChannel channel = channel(port);
+        Future<RangeResponse> cancelled =
+                kv(channel, "token", "t".repeat(30_000)).range(RANGE);
+        Call call = port.nextCall();
+        cancelled.cancel(true);
+        awaitEnd(call.client());
+        assertTrue(port.used("grpc-call-bytes") > 30_000);
+        call.respond(EMPTY);
+        port.awaitEmptyBudgets();
+
+        Watching watch = watch(channel);
+        watch.call().sendMessage(WATCH);
+        Served served = port.nextStream();
+        Served.Received request = poll(served.received());
+        watch.call().cancel("timeout", null);
+        awaitEnd(served.client());
+        assertTrue(port.used("grpc-call-bytes") > 0);
+        request.taken().complete(null);
+    }
+
+    @Test
+    void unreadResponseKeepsOnlyItsEncodedBytes() throws Exception {
+        ClientCall<RangeRequest, RangeResponse> unread =
+                channel(port).newCall(KVGrpc.getRangeMethod(), CallOptions.DEFAULT);
+        unread.start(new ClientCall.Listener<>() {}, new Metadata());
+        unread.sendMessage(RANGE);
+        unread.halfClose();
+
+        var response = new WeakReference<>(respondWith(range(8)));
+        Eventually.await("collection of the response", () -> {
+            System.gc();
+            return response.refersTo(null);
+        });
+        assertTrue(port.used("large-response-bytes") > 0);
     }
 
     @Test
@@ -371,6 +411,11 @@ class V3PortTest {
             assertNull(proxied.client().certificateName());
             proxied.respond(EMPTY);
         }
+    }
+
+    private RangeResponse respondWith(RangeResponse response) throws InterruptedException {
+        port.nextCall().respond(response);
+        return response;
     }
 
     private ManagedChannel channel(ScriptedPort to) {
