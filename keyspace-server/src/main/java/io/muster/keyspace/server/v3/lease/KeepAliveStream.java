@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.v3.lease;
 
+import io.muster.admission.Budget;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
 import io.muster.keyspace.server.v3.call.V3Requests;
@@ -15,6 +16,7 @@ import java.util.function.Function;
 final class KeepAliveStream implements V3Requests<LeaseKeepAliveRequest> {
     private static final int IN_FLIGHT = 256;
 
+    private final Budget shared;
     private final V3Responses<LeaseKeepAliveResponse> responses;
     private final Function<LeaseKeepAliveRequest, CompletableFuture<Result<LeaseKeepAliveResponse>>> renew;
     private final AtomicInteger inFlight = new AtomicInteger();
@@ -22,17 +24,24 @@ final class KeepAliveStream implements V3Requests<LeaseKeepAliveRequest> {
     // Completes when all responses so far are sent, with false once the call has failed.
     private CompletableFuture<Boolean> sent = CompletableFuture.completedFuture(true);
 
+    /// @param shared the requests in flight on all streams. Beyond it, each stream has one at a time.
     KeepAliveStream(
+            Budget shared,
             V3Responses<LeaseKeepAliveResponse> responses,
             Function<LeaseKeepAliveRequest, CompletableFuture<Result<LeaseKeepAliveResponse>>> renew) {
+        this.shared = shared;
         this.responses = responses;
         this.renew = renew;
     }
 
     @Override
     public CompletionStage<Void> take(LeaseKeepAliveRequest request) {
-        boolean full = inFlight.incrementAndGet() >= IN_FLIGHT;
+        boolean counted = shared.enter();
+        boolean full = inFlight.incrementAndGet() >= IN_FLIGHT || !counted;
         sent = sent.thenCombine(renew.apply(request), (open, result) -> open && send(result));
+        if (counted) {
+            var _ = sent.whenComplete((_, _) -> shared.leave());
+        }
         return full ? sent.thenAccept(_ -> {}) : CompletableFuture.allOf();
     }
 

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.v3.lease;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.Counter;
+import io.muster.admission.Budget;
 import io.muster.grpc.log.LeaseCommand;
 import io.muster.grpc.log.StoredLease;
 import io.muster.grpc.log.V3Command;
@@ -42,11 +43,15 @@ public final class V3LeaseService implements V3Service {
     // A timer takes about 200 bytes, and an eighth of the heap is for timers.
     private static final long MAX_LEASES = Runtime.getRuntime().maxMemory() / 1600;
 
+    // A keepalive in flight takes about 1 KiB, and 1/32 of the heap is for them.
+    private static final long MAX_KEEPALIVES = Runtime.getRuntime().maxMemory() / (32 << 10);
+
     // What a response takes on the heap for each lease or key, besides the key's bytes.
     private static final int ITEM_BYTES = 64;
 
     private final V3Context context;
     private final LeaseTimers timers = new LeaseTimers();
+    private final Budget keepAlives = new Budget("its limit for keepalives", MAX_KEEPALIVES);
     private final LeaseTracker tracker;
     private final LeaseExpiry expiry;
     private final PendingRenewals renewals;
@@ -85,7 +90,8 @@ public final class V3LeaseService implements V3Service {
                         LeaseKeepAliveRequest.getDefaultInstance(),
                         LeaseKeepAliveResponse.getDefaultInstance(),
                         Requires.USER,
-                        (responses, call) -> new KeepAliveStream(responses, request -> keepAlive(request, call))),
+                        (responses, call) ->
+                                new KeepAliveStream(keepAlives, responses, request -> keepAlive(request, call))),
                 new V3Method.Unary<>(
                         NAME + "LeaseTimeToLive",
                         LeaseTimeToLiveRequest.getDefaultInstance(),
