@@ -17,7 +17,7 @@ final class WatchOutbox {
     /// Enough for a burst, which would otherwise be read from the store again.
     private static final int MAX_BYTES = 1 << 20;
 
-    /// The heap that a response takes besides its encoded size.
+    /// The heap that a response takes besides its content.
     private static final int RESPONSE_BYTES = 128;
 
     /// What etcd adds to `--max-request-bytes` for the size of a fragment.
@@ -27,7 +27,8 @@ final class WatchOutbox {
 
     private record Queued(WatchResponse response) implements Item {
         long bytes() {
-            return RESPONSE_BYTES + (long) response.getSerializedSize();
+            return RESPONSE_BYTES
+                    + Math.max(response.getSerializedSize(), RevisionInbox.bytes(response.getEventsList()));
         }
     }
 

@@ -43,6 +43,17 @@ class SlowWatchTest {
         assertEquals(80, member.metric("events"));
     }
 
+    @Test
+    void queuedEventsWithShortKeysCountWithTheirObjects() {
+        watching.create(key("a")).skip().stream.setReady(false);
+        put(3000, "v");
+        assertEquals(1, member.metric("slow_watcher"));
+
+        watching.stream.setReady(true);
+        member.run();
+        assertEquals(between(2, 3001), revisions(watching.stream.drain()));
+    }
+
     // etcd 17529
     @Test
     void slowWatchOvertakenByCompactionIsCancelled() {
