@@ -31,6 +31,7 @@ final class EntryApplier {
 
     private final EntryChanges changes;
     private final Instant time;
+    private final boolean v2Auth;
     private final EntryResponses responses = new EntryResponses();
     private final List<Revision> revisions = new ArrayList<>();
     private long freeEventBytes = MAX_EVENT_BYTES;
@@ -39,9 +40,10 @@ final class EntryApplier {
     private Alarms alarms;
     private AuthState auth;
 
-    EntryApplier(StoredState state, EntryChanges changes, Instant time) {
+    EntryApplier(StoredState state, EntryChanges changes, Instant time, boolean v2Auth) {
         this.changes = changes;
         this.time = time;
+        this.v2Auth = v2Auth;
         this.totals = state.totals();
         this.leaseBytes = state.leaseBytes();
         this.alarms = state.alarms();
@@ -101,6 +103,10 @@ final class EntryApplier {
     }
 
     private @Nullable V3Error admit(V3Command command) {
+        // The member that admitted the command may have been cut off when v2 auth was enabled, or v3 auth disabled.
+        if (v2Auth && !auth.enabled() && !command.getIdentity().getRoot()) {
+            return V3Error.USER_EMPTY;
+        }
         V3Error denied = auth.check(command, changes.tables());
         if (denied != null) {
             return denied;

@@ -53,14 +53,21 @@ public final class MvccStore {
         return state.appliedIndex();
     }
 
+    /// Applies a log entry of a cluster without v2 auth.
+    public Applied apply(long raftIndex, Instant time, List<V3Command> commands) {
+        return apply(raftIndex, time, commands, false);
+    }
+
     /// Applies the commands of a log entry, and writes their changes and the index together.
     ///
     /// @param time the entry's timestamp
-    public Applied apply(long raftIndex, Instant time, List<V3Command> commands) {
+    /// @param v2Auth whether v2 auth is enabled at this entry. Without v3 auth, only root identities are then
+    // served.
+    public Applied apply(long raftIndex, Instant time, List<V3Command> commands, boolean v2Auth) {
         StoredState after = beginEntry();
         try {
             undo.rollBack(0);
-            var entry = new EntryApplier(after, new EntryChanges(tables, undo, maxUnwrittenBytes), time);
+            var entry = new EntryApplier(after, new EntryChanges(tables, undo, maxUnwrittenBytes), time, v2Auth);
             List<Result<Message>> results = new ArrayList<>(commands.size());
             for (V3Command command : commands) {
                 results.add(entry.apply(command));

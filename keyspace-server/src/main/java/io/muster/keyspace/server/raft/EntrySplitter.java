@@ -52,8 +52,9 @@ final class EntrySplitter {
                 before.clockMillis() + stamp.toEpochMilli() - store.logTime().toEpochMilli();
         mark = new V3Mark(concerned ? index : before.index(), clockMillis);
         Instant time = stamp.plusMillis(before.clockMillis());
+        boolean v2Auth = store.access().enabled();
         return new Split(
-                outcomes, concerned ? new V3Entry(index, before.index(), time, commands, leastRevision) : null);
+                outcomes, concerned ? new V3Entry(index, before.index(), time, commands, leastRevision, v2Auth) : null);
     }
 
     private static List<Command.V3> v3Commands(Entry entry) {

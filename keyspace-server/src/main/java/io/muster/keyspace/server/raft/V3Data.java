@@ -146,7 +146,7 @@ final class V3Data implements AutoCloseable {
         }
         List<V3Command> commands = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> commands.add(parse(command)));
-        return store.apply(entry.index(), entry.time(), commands);
+        return store.apply(entry.index(), entry.time(), commands, entry.v2Auth());
     }
 
     /// See [MvccStore#purge].

@@ -9,7 +9,8 @@ import java.util.List;
 /// @param previous the index of the entry for that store before this one
 /// @param time by the store's clock
 /// @param leastRevision the revision to continue at after a restore or forced start; otherwise 0
-record V3Entry(long index, long previous, Instant time, List<Command.V3> commands, long leastRevision) {
+/// @param v2Auth whether v2 auth is enabled after the entry
+record V3Entry(long index, long previous, Instant time, List<Command.V3> commands, long leastRevision, boolean v2Auth) {
     private static final int OVERHEAD = 128;
 
     /// Roughly its size on the heap.

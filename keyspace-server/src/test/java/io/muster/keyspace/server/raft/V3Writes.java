@@ -3,6 +3,7 @@ package io.muster.keyspace.server.raft;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.ByteString;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.CompactionRequest;
 import io.muster.grpc.v3.DeleteRangeRequest;
@@ -26,6 +27,7 @@ final class V3Writes {
 
     static V3Command put(String key, String value) {
         return V3Command.newBuilder()
+                .setIdentity(Identity.newBuilder().setRoot(true))
                 .setPut(PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)))
                 .build();
     }

@@ -80,16 +80,7 @@ public record V3Context(
     /// Proposes a command. The response's header has only the revision.
     public <A extends Message> CompletableFuture<Result<A>> propose(
             V3Command.Builder command, Identity identity, Class<A> response) {
-        // A member that was cut off may not know yet that v2 auth is enabled.
-        boolean administers = command.hasAuth() || command.hasCompact() || command.hasAlarm();
-        return administers && identity.getUser().isEmpty() && !identity.getRoot()
-                ? log.linearize().thenCompose(ready -> ready.then(_ -> submit(command, identity, response)))
-                : submit(command, identity, response);
-    }
-
-    private <A extends Message> CompletableFuture<Result<A>> submit(
-            V3Command.Builder command, Identity identity, Class<A> response) {
-        // The store does not know v2 auth, and a stream or a lock may have been admitted long ago.
+        // The store does not know v2's users, and a stream or a lock may have been admitted long ago.
         V3Error denied = checkV2(identity, log.state().auth());
         if (denied != null) {
             return CompletableFuture.completedFuture(denied.result());

@@ -15,6 +15,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AuthDisableRequest;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
@@ -175,6 +176,17 @@ class EveryMethodTest {
                 .orElseThrow();
         assertEquals(USER_EMPTY.result(), handle(addRole, new V3Call(guest, Identity.getDefaultInstance())));
         service.close();
+    }
+
+    @Test
+    void writeThatALaggingMemberAdmittedBeforeV2AuthIsNotApplied() {
+        enableV2();
+        V3Log log = cluster.members().member(id).v3();
+        String txn = "txn { success { request_range { key: 'x/1' } } success { request_delete_range { key: 'x/1' } } }";
+        for (String identity : Set.of("", " identity { user: 'eve' auth_revision: 1 }")) {
+            assertEquals(USER_EMPTY.result(), TestCluster.await(log.propose(request(V3Command.class, txn + identity))));
+        }
+        assertEquals(Optional.of("leader"), guest.withCertificate("root").get("x/1"));
     }
 
     @SuppressWarnings("unchecked")
