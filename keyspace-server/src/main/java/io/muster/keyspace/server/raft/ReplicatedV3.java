@@ -82,6 +82,11 @@ final class ReplicatedV3 implements V3Log {
     }
 
     @Override
+    public boolean isBehindV2Auth() {
+        return applier.isBehindV2Auth();
+    }
+
+    @Override
     public MvccView view() {
         return applier.data().view();
     }

@@ -46,6 +46,7 @@ final class V3Applier {
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
     private volatile long lastQueued;
+    private volatile long lastUnderV2Auth;
     private volatile boolean closed;
     private volatile @Nullable Access incomingAccess;
 
@@ -98,6 +99,9 @@ final class V3Applier {
         long weight = entry.weight();
         backlog.addAndGet(weight);
         lastQueued = Math.max(lastQueued, entry.index());
+        if (entry.v2Auth()) {
+            lastUnderV2Auth = entry.index();
+        }
         V3Jobs.Job job = () -> {
             if (!data.has(entry)) {
                 applyNow(entry, results, replaying);
@@ -133,6 +137,11 @@ final class V3Applier {
     @Nullable
     Access incomingAccess() {
         return incomingAccess;
+    }
+
+    /// See [V3Log#isBehindV2Auth].
+    boolean isBehindV2Auth() {
+        return data.state().appliedIndex() < lastUnderV2Auth;
     }
 
     /// Call once the v2 store has the state of the snapshot too.

@@ -46,6 +46,11 @@ public interface V3Log {
         return null;
     }
 
+    /// Whether the store has yet to apply an entry from a time when v2 auth was enabled.
+    default boolean isBehindV2Auth() {
+        return false;
+    }
+
     /// Close it soon. Reading it may wait for the disk, and throws `IllegalStateException` once the store is replaced
     /// or the member has stopped.
     MvccView view();

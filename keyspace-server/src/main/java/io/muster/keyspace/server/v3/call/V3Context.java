@@ -127,8 +127,12 @@ public record V3Context(
         }
         Access incoming = log.incomingAccess();
         Access v2 = incoming != null && incoming.enabled() ? incoming : member.access();
-        if (!v2.enabled() || identity.equals(MEMBER)) {
+        if (identity.equals(MEMBER)) {
             return null;
+        }
+        if (!v2.enabled()) {
+            // The v2 store runs ahead, so v3 auth may have replaced v2 auth in an entry that `auth` lacks.
+            return log.isBehindV2Auth() || log.state().auth().enabled() ? V3Error.USER_EMPTY : null;
         }
         if (!fromV2) {
             return V3Error.USER_EMPTY;

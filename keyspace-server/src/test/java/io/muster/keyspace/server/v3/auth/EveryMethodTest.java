@@ -19,6 +19,7 @@ import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AuthDisableRequest;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
+import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
@@ -34,12 +35,16 @@ import io.muster.keyspace.server.v3.call.V3Call;
 import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.server.v3.call.V3Method;
 import io.muster.keyspace.server.v3.call.V3Policy;
+import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.api.V3Error;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -187,6 +192,38 @@ class EveryMethodTest {
             assertEquals(USER_EMPTY.result(), TestCluster.await(log.propose(request(V3Command.class, txn + identity))));
         }
         assertEquals(Optional.of("leader"), guest.withCertificate("root").get("x/1"));
+    }
+
+    @Test
+    void keysStayClosedWhileTheStoreLagsBehindTheChangeFromV2AuthToV3Auth() {
+        AuthCalls.addUser(guest, "root");
+        enableV2();
+        var member = cluster.members().member(id);
+        var stalled = new CompletableFuture<Void>();
+        var resumed = new CompletableFuture<Void>();
+        member.v3().subscribe(new V3Log.Listener() {
+            @Override
+            public void applied(List<Revision> revisions, MvccState state) {
+                stalled.complete(null);
+                resumed.join();
+            }
+
+            @Override
+            public void replaced(MvccState state) {}
+        });
+        try {
+            var _ = member.v3().propose(request(V3Command.class, "identity { root: true } put { key: 'k' }"));
+            TestCluster.await(stalled);
+            var _ = member.v3().propose(request(V3Command.class, "identity { root: true } auth { enable {} }"));
+            // This puts the two changes into different entries.
+            putV2User("ann", "new");
+            TestCluster.await(member.change(new AccessChange.Disable()));
+            assertFalse(member.access().enabled() || member.v3().state().auth().enabled());
+
+            assertEquals(USER_EMPTY, guest.error(request(RangeRequest.class, "key: 'x/1' serializable: true")));
+        } finally {
+            resumed.complete(null);
+        }
     }
 
     @SuppressWarnings("unchecked")
