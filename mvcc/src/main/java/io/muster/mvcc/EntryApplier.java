@@ -104,7 +104,8 @@ final class EntryApplier {
 
     private @Nullable V3Error admit(V3Command command) {
         // The member that admitted the command may have been cut off when v2 auth was enabled, or v3 auth disabled.
-        if (v2Auth && !auth.enabled() && !command.getIdentity().getRoot()) {
+        // etcd has no such rule, and may have acknowledged the requests in its log.
+        if (v2Auth && !auth.enabled() && !command.getIdentity().getRoot() && command.getEtcdVersion() == 0) {
             return V3Error.USER_EMPTY;
         }
         V3Error denied = auth.check(command, changes.tables());

@@ -61,8 +61,7 @@ public final class MvccStore {
     /// Applies the commands of a log entry, and writes their changes and the index together.
     ///
     /// @param time the entry's timestamp
-    /// @param v2Auth whether v2 auth is enabled at this entry. Without v3 auth, only root identities are then
-    // served.
+    /// @param v2Auth whether v2 auth is enabled at this entry. Without v3 auth, only root is then served.
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands, boolean v2Auth) {
         StoredState after = beginEntry();
         try {
