@@ -9,7 +9,7 @@ join "$home"/lib/etcdctl-*.jar "$home"/lib/client-*.jar "$home"/lib/common-*.jar
     "$home"/lib/jackson-core-*.jar "$home"/lib/snakeyaml-*.jar "$home"/lib/pcollections-*.jar \
     "$home"/lib/keyspace-server-*.jar "$home"/lib/slf4j-*.jar
 case " $* " in
-*" backup "* | *" snapshot "* | *"-data-dir"* | *"-snap"*)
+*" backup "* | *" sn"* | *"-data-dir"* | *"-snap"*)
     few=$class_path
     join "$home"/lib/*.jar
     class_path=$few$class_path

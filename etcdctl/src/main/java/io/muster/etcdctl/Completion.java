@@ -3,6 +3,8 @@ package io.muster.etcdctl;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Flag;
+import io.muster.etcdctl.v3.V3Command;
+import io.muster.etcdctl.v3.V3Options;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -46,13 +48,80 @@ final class Completion {
             compdef _etcdctl etcdctl
             """;
 
+    private static final String CHOICE = """
+            # $1: the word to complete; then those before it
+            __etcdctl_candidates() {
+                case ${ETCDCTL_API:-} in
+                3) __etcdctl_v3 "$@" ;;
+                "") { __etcdctl_v2 "$@"; __etcdctl_v3 "$@"; } | awk '!seen[$0]++' ;;
+                *) __etcdctl_v2 "$@" ;;
+                esac
+            }
+            """;
+    private static final String V2_KEYS =
+            "[[ $cur != /* ]] || command etcdctl \"${options[@]}\" ls -p \"${cur%/*}/\" 2>/dev/null";
+    private static final String V3_KEYS = "[[ $cur != [!-]* ]] || command etcdctl \"${options[@]}\""
+            + " get --prefix --keys-only -w simple -- \"$cur\" 2>/dev/null </dev/null | sed '/^$/d'";
+
+    /// A command of either API.
+    ///
+    /// @param keys the shell command that lists keys for its arguments; empty for none
+    private record Entry(String name, List<Flag> flags, List<Entry> children, String keys) {
+        static Entry of(Verb verb) {
+            return switch (verb) {
+                case Verb.Leaf leaf ->
+                    new Entry(leaf.name(), leaf.flags(), List.of(), leaf.usage().contains("key") ? V2_KEYS : "");
+                case Verb.Group group ->
+                    new Entry(
+                            group.name(),
+                            List.of(),
+                            group.verbs().stream().map(Entry::of).toList(),
+                            "");
+            };
+        }
+
+        static Entry of(V3Command command) {
+            // Without ETCDCTL_API, a command that both APIs have is v2's.
+            String keys = (Verb.named(command.name(), VerbTable.ALL) == null ? "" : "[[ -z ${ETCDCTL_API:-} ]] || ")
+                    + V3_KEYS;
+            return switch (command) {
+                case V3Command.Leaf leaf ->
+                    new Entry(leaf.name(), leaf.flags(), List.of(), leaf.usage().matches(".key.*") ? keys : "");
+                case V3Command.Group group ->
+                    new Entry(
+                            group.name(),
+                            List.of(),
+                            group.commands().stream().map(Entry::of).toList(),
+                            "");
+            };
+        }
+
+        Stream<Flag> allFlags() {
+            return Stream.concat(flags.stream(), children.stream().flatMap(Entry::allFlags));
+        }
+
+        String words() {
+            return Stream.concat(
+                            children.stream().map(Entry::name), flags.stream().flatMap(flag -> spelled(flag).stream()))
+                    .collect(Collectors.joining(" "));
+        }
+    }
+
     private Completion() {}
 
     /// The script for one shell.
-    static String script(String shell) throws CommandFailure {
+    static String script(String shell, List<V3Command> v3) throws CommandFailure {
+        String candidates = candidates(new Entry(
+                        "v2",
+                        GlobalOptions.FLAGS,
+                        VerbTable.ALL.stream().map(Entry::of).toList(),
+                        ""))
+                + candidates(new Entry(
+                        "v3", V3Options.FLAGS, v3.stream().map(Entry::of).toList(), ""))
+                + CHOICE;
         return switch (shell) {
-            case "bash" -> candidates() + BASH;
-            case "zsh" -> "#compdef etcdctl\n" + candidates() + ZSH.substring(ZSH.indexOf('\n') + 1);
+            case "bash" -> candidates + BASH;
+            case "zsh" -> "#compdef etcdctl\n" + candidates + ZSH.substring(ZSH.indexOf('\n') + 1);
             default ->
                 throw new CommandFailure(
                         ExitCode.BAD_ARGUMENTS, "no completion for '" + shell + "'; there is bash and zsh");
@@ -60,19 +129,17 @@ final class Completion {
     }
 
     // Both shells run this function. It prints the candidates for one position, one on each line.
-    private static String candidates() {
+    private static String candidates(Entry api) {
         List<String> groups = new ArrayList<>();
         StringBuilder cases = new StringBuilder();
-        addCases("", VerbTable.ALL, groups, cases);
-        String valued = Stream.concat(
-                        GlobalOptions.FLAGS.stream(), leaves(VerbTable.ALL).flatMap(leaf -> leaf.flags().stream()))
+        addCases("", api.children(), groups, cases);
+        String valued = api.allFlags()
                 .filter(flag -> flag.kind() != Flag.Kind.SWITCH)
                 .flatMap(flag -> spelled(flag).stream())
                 .distinct()
                 .collect(Collectors.joining("|"));
         return """
-                # $1: the word to complete; then those before it
-                __etcdctl_candidates() {
+                __etcdctl_%s() {
                     local cur=$1 verb="" skip="" word
                     local -a options
                     shift
@@ -97,52 +164,22 @@ final class Completion {
                     "") printf '%%s\\n' %s ;;
                 %s    esac
                 }
-                """.formatted(
-                        valued,
-                        String.join("|", groups),
-                        String.join(" ", words(VerbTable.ALL, GlobalOptions.FLAGS)) + " help",
-                        cases.toString());
+                """.formatted(api.name(), valued, String.join("|", groups), api.words() + " help", cases.toString());
     }
 
-    private static void addCases(String path, List<Verb> verbs, List<String> groups, StringBuilder cases) {
-        for (Verb verb : verbs) {
-            String name = path + verb.name();
-            List<String> words =
-                    switch (verb) {
-                        case Verb.Leaf leaf -> words(List.of(), leaf.flags());
-                        case Verb.Group group -> words(group.verbs(), List.of());
-                    };
+    private static void addCases(String path, List<Entry> entries, List<String> groups, StringBuilder cases) {
+        for (Entry entry : entries) {
+            String name = path + entry.name();
+            String words = name.equals("completion") ? "bash zsh" : entry.words();
             cases.append("    \"").append(name).append("\")\n");
-            if (name.equals("completion")) {
-                cases.append("        printf '%s\\n' bash zsh\n");
-            } else if (!words.isEmpty()) {
-                cases.append("        printf '%s\\n' ")
-                        .append(String.join(" ", words))
-                        .append('\n');
-            }
-            if (verb instanceof Verb.Leaf leaf && leaf.usage().contains("key")) {
-                cases.append("        [[ $cur != /* ]] || ")
-                        .append("command etcdctl \"${options[@]}\" ls -p \"${cur%/*}/\" 2>/dev/null\n");
-            }
+            cases.append(words.isEmpty() ? "" : "        printf '%s\\n' " + words + "\n");
+            cases.append(entry.keys().isEmpty() ? "" : "        " + entry.keys() + "\n");
             cases.append("        ;;\n");
-            if (verb instanceof Verb.Group group) {
+            if (!entry.children().isEmpty()) {
                 groups.add(name);
-                addCases(name + " ", group.verbs(), groups, cases);
+                addCases(name + " ", entry.children(), groups, cases);
             }
         }
-    }
-
-    private static Stream<Verb.Leaf> leaves(List<Verb> verbs) {
-        return verbs.stream().flatMap(verb -> switch (verb) {
-            case Verb.Leaf leaf -> Stream.of(leaf);
-            case Verb.Group group -> leaves(group.verbs());
-        });
-    }
-
-    private static List<String> words(List<Verb> verbs, List<Flag> flags) {
-        List<String> words = new ArrayList<>(verbs.stream().map(Verb::name).toList());
-        flags.forEach(flag -> words.addAll(spelled(flag)));
-        return words;
     }
 
     private static List<String> spelled(Flag flag) {

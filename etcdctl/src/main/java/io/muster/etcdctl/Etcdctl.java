@@ -145,7 +145,7 @@ public final class Etcdctl {
     }
 
     private boolean isV3(BadFlag rejected) {
-        return mayBeV3() && v3Program().accepts(args, rejected.word());
+        return mayBeV3() && v3Program().accepts(args, rejected);
     }
 
     private ExitCode verb(Arguments globals, List<String> words, List<Verb> verbs, String path)

@@ -4,6 +4,7 @@ import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.http.Deadline;
+import io.muster.keyspace.Read;
 
 /// The run of one command against one cluster.
 final class Session {
@@ -62,6 +63,18 @@ final class Session {
         return new KeyCommands(cluster, output());
     }
 
+    ExitCode get(Read read) throws CommandFailure {
+        try {
+            return keys().get(read);
+        } catch (CommandFailure e) {
+            if (!e.lines().startsWith("Error:  100:") || !ownsProcess || !Terminal.errorsGoToTerminal()) {
+                throw e;
+            }
+            throw new CommandFailure(
+                    e.code(), e.lines() + V3Hint.forMissing(read.key().toString(), cluster));
+        }
+    }
+
     WatchCommands watches() {
         return new WatchCommands(cluster, output());
     }
@@ -89,6 +102,11 @@ final class Session {
 
     ExitCode show(String text) {
         terminal.out().print(text);
+        return ExitCode.OK;
+    }
+
+    ExitCode complete(String shell) throws CommandFailure {
+        terminal.out().print(Completion.script(shell, V3Verbs.all(terminal)));
         return ExitCode.OK;
     }
 

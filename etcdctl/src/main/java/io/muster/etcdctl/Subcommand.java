@@ -63,7 +63,7 @@ sealed interface Subcommand
     record Get(Read read) implements Subcommand {
         @Override
         public ExitCode perform(Session session) throws CommandFailure {
-            return session.keys().get(read);
+            return session.get(read);
         }
     }
 
@@ -156,7 +156,7 @@ sealed interface Subcommand
     record Complete(String shell) implements Subcommand {
         @Override
         public ExitCode perform(Session session) throws CommandFailure {
-            return session.show(Completion.script(shell));
+            return session.complete(shell);
         }
 
         @Override

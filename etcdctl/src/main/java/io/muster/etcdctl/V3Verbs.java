@@ -32,7 +32,7 @@ final class V3Verbs {
                         List.of(),
                         run -> {
                             run.expect(1, 1, "completion needs a shell: bash or zsh");
-                            terminal.out().print(Completion.script(run.words().getFirst()));
+                            terminal.out().print(Completion.script(run.words().getFirst(), all(terminal)));
                             return ExitCode.OK;
                         })
                 .printingText());

@@ -1,5 +1,5 @@
 /// The v2 command line. It has the arguments, the output and the exit codes of etcdctl 2.3.8, and works with
-/// every etcd v2 API.
+/// every etcd v2 API. Lines for the v3 API go to the commands in [V3Verbs].
 ///
 /// [Etcdctl] is the entry point. A line becomes [GlobalOptions] and a [Subcommand] in the types of `keyspace`,
 /// and [Cluster] sends its requests. Shell loops feel every millisecond before the first answer. There is

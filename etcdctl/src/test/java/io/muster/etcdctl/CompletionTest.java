@@ -32,7 +32,11 @@ class CompletionTest {
         "get /a, /app/ /apple",
         "-o json set /app/, /app/x",
         "get /web/10.0.0.1:, 80",
-        "member list /a, ''"
+        "member list /a, ''",
+        "lease ke, keep-alive",
+        "get --from, --from-key",
+        "del jobs/, jobs/1 jobs/2",
+        "get jobs/, ''"
     })
     @Tag("integration")
     void bashCompletesVerbsOptionsAndKeys(String typed, String offered) throws Exception {
@@ -66,6 +70,7 @@ class CompletionTest {
                 *'ls -p /web/') printf '/web/10.0.0.1:80\\n' ;;
                 *'ls -p /odd/') printf '%s\\n' '/odd/$(touch ran)' '/odd/`touch ran`' '/odd/*' '/odd/a b/' ;;
                 *'ls -p /odd/a b/') printf '/odd/a b/c\\n' ;;
+                *'--keys-only -w simple -- jobs/') printf 'jobs/1\\n\\njobs/2\\n\\n' ;;
                 esac
                 """);
         assertEquals(true, etcdctl.toFile().setExecutable(true));
@@ -86,6 +91,7 @@ class CompletionTest {
         ProcessBuilder bash =
                 new ProcessBuilder(line).directory(directory.toFile()).redirectErrorStream(true);
         bash.environment().merge("PATH", directory.toString(), (path, first) -> first + ":" + path);
+        bash.environment().remove("ETCDCTL_API");
         Process ran = bash.start();
         String document = new String(ran.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, ran.waitFor(), document);

@@ -193,13 +193,11 @@ class MemberCommandsTest {
     }
 
     @Test
-    void thirdApiIsRefused() {
-        CommandLine get = CommandLine.run(Map.of("ETCDCTL_API", "3"), "", List.of("get", "/a"));
-        assertEquals(128, get.exitCode());
-        assertEquals(
-                "Error: unknown command \"get\" for ETCDCTL_API=3: see etcdctl --help,"
-                        + " or set ETCDCTL_API=2 for the v2 commands\n",
-                get.err());
+    void v2CommandIsRefusedWithTheThirdApi() {
+        CommandLine ls = CommandLine.run(Map.of("ETCDCTL_API", "3"), "", List.of("ls", "/a"));
+        assertEquals(1, ls.exitCode());
+        assertTrue(
+                ls.err().startsWith("Error: unknown command \"ls\"") && ls.err().contains("ETCDCTL_API=2"), ls.err());
     }
 
     private void twoMembers(String nameOfSecond) {

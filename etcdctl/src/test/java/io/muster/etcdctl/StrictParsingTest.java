@@ -132,10 +132,10 @@ class StrictParsingTest {
         int usage = ExitCode.BAD_USAGE.number();
         assertInert(0, "Usage:", line + " --help");
         assertInert(usage, "one argument", line + " surplus");
-        assertInert(usage, "'ture'", line + " --help=ture");
-        assertInert(usage, "unknown option", "--dial-timeout=20s snapshot " + verb + " --bogus");
+        assertInert(1, "'ture'", line + " --help=ture");
+        assertInert(1, "unknown flag: --bogus", "--dial-timeout=20s snapshot " + verb + " --bogus");
         if (!verb.equals("restore")) {
-            assertInert(usage, "--data-dir", line + " --data-dir=data");
+            assertInert(1, "--data-dir", line + " --data-dir=data");
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/// The commands of etcdctl 3 that installers call.
+/// The commands of etcdctl 3 that installers call, against a member that speaks no gRPC.
 class V3StatusTest {
     @AutoClose
     private final TestMember member = TestMember.start();
@@ -88,7 +88,7 @@ class V3StatusTest {
     @Test
     void versionAndHealthNeedNoApiVariable() {
         assertEquals(
-                "etcdctl version: 3.4.23\nAPI version: 3.4\n",
+                "etcdctl version: 3.5.30\nAPI version: 3.5\n",
                 etcdctl("version").out());
         var out = new ByteArrayOutputStream();
         var stream = new PrintStream(out, false, StandardCharsets.UTF_8);

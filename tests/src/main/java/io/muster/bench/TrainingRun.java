@@ -49,6 +49,18 @@ final class TrainingRun {
             "member list",
             "cluster-health",
             "--version");
+    private static final List<String> V3_COMMANDS = List.of(
+            "get /rehearsal --prefix",
+            "put /rehearsal/a 1",
+            "--user=nobody:none get --prefix /rehearsal -w json",
+            "get /rehearsal/a -w fields",
+            "del /rehearsal/a",
+            "lease grant 60",
+            "lock -w simple /rehearsal true",
+            "member list -w table",
+            "endpoint health",
+            "endpoint status -w json",
+            "version");
     private static final String DOCUMENT = """
             #cloud-config
             hostname: trained
@@ -103,9 +115,12 @@ final class TrainingRun {
             cluster.awaitHealthy();
             load(cluster.client(0));
             cluster.process(0).stop(LIMIT);
+            // Last, so that the recorded member has no v3 data.
+            rehearseV3(cluster.clientUrl(1), data);
             found(server, data.resolve("founder"));
             write(lists.resolve("servers.list"), data.resolve("servers.list"), data.resolve("founder/founder.list"));
             write(lists.resolve("etcdctl.list"), data.resolve("etcdctl.list"));
+            write(lists.resolve("etcdctl-v3.list"), data.resolve("etcdctl-v3.list"));
             write(lists.resolve("check.list"), data.resolve("check.list"));
             write(lists.resolve("fleet.list"), fleet.toArray(Path[]::new));
         } finally {
@@ -175,18 +190,28 @@ final class TrainingRun {
     }
 
     private static void rehearse(String url, Path directory) throws IOException {
+        rehearse("etcdctl", "", "--timeout=20s --total-timeout=30s --endpoints=" + url, COMMANDS, directory);
+    }
+
+    private static void rehearseV3(String url, Path directory) throws IOException {
+        // Without the variable, the lines also pass through the v2 parser.
+        String setup = "unset ETCDCTL_API; export ETCDCTL_COMMAND_TIMEOUT=30s; . $home/launch/etcdctl-v3.sh; ";
+        rehearse("etcdctl-v3", setup, "--endpoints=" + url, V3_COMMANDS, directory);
+    }
+
+    private static void rehearse(String list, String setup, String options, List<String> commands, Path directory)
+            throws IOException {
         Path lines = Files.write(
                 directory.resolve("rehearsal"),
-                COMMANDS.stream()
-                        .map(command -> "--timeout=20s --total-timeout=30s --endpoints=" + url + " " + command)
-                        .toList());
+                commands.stream().map(command -> options + " " + command).toList());
         run(
-                "etcdctl",
+                list,
                 lines,
                 directory,
                 "sh",
                 "-c",
-                "home=$1; . $home/launch/launch.sh; . $home/launch/etcdctl.sh; launch io.muster.etcdctl.Rehearsal",
+                "home=$1; . $home/launch/launch.sh; . $home/launch/etcdctl.sh; " + setup
+                        + "launch io.muster.etcdctl.Rehearsal",
                 "etcdctl",
                 Image.current().home().toString());
     }

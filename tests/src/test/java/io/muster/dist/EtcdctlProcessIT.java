@@ -1,6 +1,7 @@
 package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -159,6 +160,34 @@ class EtcdctlProcessIT {
         assertEquals(0, status.exitCode(), status.errors());
         assertEquals("true", cells.get(4), status.output());
         assertNotEquals("0", cells.get(6), status.output());
+    }
+
+    @Test
+    void v3KeysAndValuesAreBytesInEveryLocale() {
+        Command result = shell("""
+                export ETCDCTL_COMMAND_TIMEOUT=60s; key=$(printf 'bytes/\\377\\303\\251')
+                printf '\\000\\376' | LC_ALL=C $BIN/etcdctl put "$key"
+                LC_ALL=xx_XX.UTF-8 $BIN/etcdctl get --hex "$key" 2>/dev/null
+                """);
+
+        assertEquals(new Command(0, "OK\n\\x62\\x79\\x74\\x65\\x73\\x2f\\xff\\xc3\\xa9\n\\x00\\xfe\n", ""), result);
+    }
+
+    @Test
+    void missingV2KeyHintsAtV3InATerminalWithoutLoadingGrpc() throws IOException {
+        Command result = shell("""
+                $BIN/etcdctl --command-timeout=60s put /only-v3 1
+                $CTL get /only-v3
+                MUSTER_JAVA_OPTS=-Xlog:class+load:file=classes SHELL=/bin/sh script -qec "$CTL get /only-v3" /dev/null
+                """);
+        String classes = Files.readString(directory.resolve("classes"));
+
+        assertEquals(4, result.exitCode());
+        assertTrue(result.output().contains("Hint: the v3 keyspace has the key /only-v3"), result.output());
+        assertFalse(result.errors().contains("Hint"), result.errors());
+        for (String library : List.of(" io.netty.", " io.grpc.", " com.google.protobuf.", " io.muster.etcdctl.v3.")) {
+            assertFalse(classes.contains(library), library);
+        }
     }
 
     private Command shell(String script) {

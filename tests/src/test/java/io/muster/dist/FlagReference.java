@@ -136,7 +136,7 @@ final class FlagReference {
         usage(help.section("Usage:").text());
         etcdctlOptions(help);
         paragraph("Options take precedence over environment variables. "
-                + help.from("Exit codes:").text());
+                + help.from("Exit codes:").firstLine());
         for (Entry command : help.commands()) {
             if (!command.names().equals("help")) {
                 etcdctlCommand(command.names(), "###");
@@ -148,6 +148,24 @@ final class FlagReference {
         paragraph(v3.firstLine());
         usage(v3.section("Usage:").text());
         etcdctlOptions(v3);
+        paragraph(v3.from("Exit codes:").firstLine());
+        for (Entry command : v3.commands()) {
+            v3Command(command.names());
+        }
+    }
+
+    private void v3Command(String path) throws ReflectiveOperationException {
+        HelpText help = ProgramHelp.etcdctl(Map.of("ETCDCTL_API", "3"), "help " + path);
+        for (Entry command : help.commands()) {
+            v3Command(path + " " + command.names());
+        }
+        if (help.commands().isEmpty()) {
+            String summary = help.firstLine().split(": ", 2)[1];
+            blocks.add("#### v3 " + path);
+            paragraph(Character.toUpperCase(summary.charAt(0)) + summary.substring(1) + ".");
+            usage(help.section("Usage:").text());
+            table("Flag", help.section("Command options:").entries(HelpText.ETCDCTL), _ -> "");
+        }
     }
 
     private void etcdctlOptions(HelpText help) {

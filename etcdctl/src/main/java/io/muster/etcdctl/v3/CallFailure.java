@@ -18,7 +18,9 @@ public final class CallFailure extends Exception {
         /// Members accepted connections, but no gRPC.
         HANDSHAKE,
         LOGIN,
-        CALL
+        CALL,
+        /// A call that changes something.
+        WRITE
     }
 
     private final Code code;
@@ -59,6 +61,11 @@ public final class CallFailure extends Exception {
         return stage == Stage.CALL ? new CallFailure(code, text(), Stage.LOGIN) : this;
     }
 
+    /// This failure as that of a request that changes something.
+    CallFailure ofWrite() {
+        return new CallFailure(code, text(), Stage.WRITE);
+    }
+
     public Code code() {
         return code;
     }
@@ -74,10 +81,10 @@ public final class CallFailure extends Exception {
 
     /// Whether a write may have been applied, or may still be.
     public boolean outcomeUnknown() {
-        return stage == Stage.CALL
+        return (stage == Stage.CALL || stage == Stage.WRITE)
                 && !wantsOtherMember()
                 && !is("etcdserver: unhealthy cluster")
-                && (isTransient() || code == Code.INTERNAL || (code == Code.UNKNOWN && !text().contains("etcdserver")));
+                && (isTransient() || code == Code.INTERNAL || isBrokenConnection());
     }
 
     /// Whether the member speaks no gRPC, has v3 turned off, or lacks the method.
@@ -87,12 +94,22 @@ public final class CallFailure extends Exception {
 
     /// The failure of a command that ends with this one.
     public CommandFailure asFailure() {
-        return Invocation.failure(stage == Stage.LOGIN ? ExitCode.NO_CONNECTION : ExitCode.BAD_ARGUMENTS, text());
+        return Invocation.failure(
+                stage == Stage.LOGIN ? ExitCode.NO_CONNECTION : ExitCode.BAD_ARGUMENTS,
+                text()
+                        + (stage == Stage.WRITE && outcomeUnknown()
+                                ? "\nThe request may or may not have been applied."
+                                : ""));
     }
 
     /// Whether the same call may succeed later.
     boolean isTransient() {
         return code == Code.UNAVAILABLE || code == Code.DEADLINE_EXCEEDED || code == Code.CANCELLED;
+    }
+
+    // gRPC also reports some broken connections as UNKNOWN.
+    private boolean isBrokenConnection() {
+        return code == Code.UNKNOWN && (text().endsWith("desc = ") || text().endsWith("channel closed"));
     }
 
     boolean isUnreachable() {

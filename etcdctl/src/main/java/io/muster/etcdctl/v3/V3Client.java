@@ -34,6 +34,7 @@ public final class V3Client implements AutoCloseable {
             "MemberListRequest",
             "StatusRequest",
             "HashKVRequest",
+            "AlarmRequest",
             "AuthenticateRequest",
             "AuthStatusRequest",
             "AuthUserGetRequest",
@@ -127,6 +128,7 @@ public final class V3Client implements AutoCloseable {
                 return response.message();
             }
             CallFailure failure = CallFailure.of((Reply.Status) reply);
+            failure = REPEATABLE.contains(name(request)) ? failure : failure.ofWrite();
             if (failure.wantsNewToken() && logsIn && !renewed) {
                 renewed = true;
                 token = null;

@@ -51,7 +51,7 @@ public final class V3Program {
     }
 
     /// Whether a line names a command in full, and that command has the option that v2 rejects.
-    public boolean accepts(List<String> args, String rejected) {
+    public boolean accepts(List<String> args, BadFlag rejected) {
         Found found = find(args);
         List<Flag> flags = flags(found.command());
         try {
@@ -59,11 +59,8 @@ public final class V3Program {
             return found.isExact();
         } catch (BadFlag e) {
             // The v3 error is the useful one if the fault lies elsewhere.
-            FlagScanner option = new FlagScanner(List.of(rejected));
-            return found.isExact()
-                    && option.next()
-                    && option.name().length() > 1
-                    && named(flags, option.name()) != null;
+            FlagScanner option = new FlagScanner(List.of(rejected.word()));
+            return found.isExact() && option.next() && isUnknown(rejected) && named(flags, option.name()) != null;
         }
     }
 
@@ -120,10 +117,11 @@ public final class V3Program {
     }
 
     static String describe(BadFlag fault) {
-        String message = String.valueOf(fault.getMessage());
-        return message.startsWith("unknown option")
-                ? "unknown flag: " + fault.word().split("=", 2)[0]
-                : message;
+        return isUnknown(fault) ? "unknown flag: " + fault.word().split("=", 2)[0] : String.valueOf(fault.getMessage());
+    }
+
+    private static boolean isUnknown(BadFlag fault) {
+        return String.valueOf(fault.getMessage()).startsWith("unknown option");
     }
 
     static String variable(Flag flag) {
