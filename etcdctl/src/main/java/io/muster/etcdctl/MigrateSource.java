@@ -16,9 +16,9 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.Reply;
 import io.muster.keyspace.wire.V2Request;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /// The v2 keys for `migrate`. They come from a snapshot, because no listing has hidden keys or exact bytes.
@@ -34,7 +34,7 @@ record MigrateSource(Cluster cluster, boolean skipHidden) implements V2Source {
 
     // A node's expiration and TTL give the member's time to the second.
     @Override
-    public Clock clock(V2Keys keys) {
+    public InstantSource clock(V2Keys keys) {
         for (Expiry expiry : keys.expiries().stream().limit(CLOCK_PROBES).toList()) {
             try {
                 Node node = node(get(expiry.owner(), false));
@@ -42,13 +42,14 @@ record MigrateSource(Cluster cluster, boolean skipHidden) implements V2Source {
                     long ahead = Duration.between(
                                     Instant.now(), node.expiration().minusSeconds(node.ttlSeconds()))
                             .toMillis();
-                    return Clock.offset(Clock.systemUTC(), Duration.ofMillis(Math.clamp(0L, ahead, ahead + 1000)));
+                    return InstantSource.offset(
+                            InstantSource.system(), Duration.ofMillis(Math.clamp(0L, ahead, ahead + 1000)));
                 }
             } catch (CommandFailure e) {
                 // The node is gone; another may remain.
             }
         }
-        return Clock.systemUTC();
+        return InstantSource.system();
     }
 
     private V2Keys fromSnapshot(Key prefix) throws CommandFailure {

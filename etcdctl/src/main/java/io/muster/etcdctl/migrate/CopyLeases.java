@@ -8,8 +8,8 @@ import io.muster.grpc.Code;
 import io.muster.grpc.v3.LeaseGrantRequest;
 import io.muster.grpc.v3.LeaseRevokeRequest;
 import java.security.SecureRandom;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,13 +30,13 @@ final class CopyLeases {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(3);
 
     private final V3Calls v3;
-    private final Clock clock;
+    private final InstantSource clock;
     private final Map<Expiry, Long> ids = new LinkedHashMap<>();
     private final List<Expiry> requested = new ArrayList<>();
 
     /// @param expiries in the order of granting; the shortest should be last
     /// @param clock the cluster's
-    CopyLeases(V3Calls v3, List<Expiry> expiries, Clock clock) {
+    CopyLeases(V3Calls v3, List<Expiry> expiries, InstantSource clock) {
         this.v3 = v3;
         this.clock = clock;
         var random = new SecureRandom();

@@ -11,7 +11,7 @@ import io.muster.etcdctl.v3.Host;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.wire.Utf8;
-import java.time.Clock;
+import java.time.InstantSource;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -38,7 +38,7 @@ public record Migration(V2Source v2, V3Calls v3, Options options, Host host) {
                         + "; give the whole name of a key, or of a directory that contains keys");
             }
             V3Range range = V3Range.read(v3, options.prefix(), !keys.entries().containsKey(options.prefix()));
-            Clock clock = v2.clock(keys);
+            InstantSource clock = v2.clock(keys);
             CopyLeases leases = new CopyLeases(v3, keys.expiries(), clock);
             List<PutRequest> puts = keys.entries().entrySet().stream()
                     .map(entry -> CopyTxn.put(
@@ -112,7 +112,7 @@ public record Migration(V2Source v2, V3Calls v3, Options options, Host host) {
         }
     }
 
-    private ExitCode checkCurrent(V2Keys copied, Clock clock) throws CommandFailure {
+    private ExitCode checkCurrent(V2Keys copied, InstantSource clock) throws CommandFailure {
         V2Keys current;
         try {
             current = v2.read(options.prefix());

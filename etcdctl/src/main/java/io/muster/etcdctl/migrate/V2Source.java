@@ -2,7 +2,7 @@ package io.muster.etcdctl.migrate;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.keyspace.Key;
-import java.time.Clock;
+import java.time.InstantSource;
 
 /// The v2 side of a migration.
 public interface V2Source {
@@ -10,5 +10,5 @@ public interface V2Source {
     V2Keys read(Key prefix) throws CommandFailure;
 
     /// The clock by which these keys expire, which may differ from this machine's.
-    Clock clock(V2Keys keys);
+    InstantSource clock(V2Keys keys);
 }
