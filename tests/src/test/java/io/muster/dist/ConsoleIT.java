@@ -249,7 +249,6 @@ class ConsoleIT extends InBrowser {
         follow("a\\x00\\n", "/binary/a");
         assertTrue(browser.text("#text").startsWith("0000  00 01 02"));
         browser.find("#form summary").click();
-        browser.pictures(PICTURES, "v3-binary");
         browser.find("#form button").click();
         browser.await(".revisions", "The value is unchanged.");
         assertArrayEquals(bytes, getV3("/binary/a\0\n").path("value").binaryValue());
@@ -276,10 +275,8 @@ class ConsoleIT extends InBrowser {
             browser.open(url + "/kv");
             logIn("bob", "wrong");
             browser.await("#error", "Invalid username or password.");
-            browser.pictures(PICTURES, "v3-log-in");
             logIn("bob", "bobs");
             browser.await("h1", "bob cannot read these keys");
-            browser.pictures(PICTURES, "v3-refused");
             follow("/crew/*", "/crew/");
             follow("note", "/crew/note");
             assertEquals(0, browser.all("textarea").size(), "bob may not write");

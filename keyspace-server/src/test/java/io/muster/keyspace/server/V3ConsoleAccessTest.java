@@ -6,11 +6,13 @@ import static io.muster.keyspace.server.V3Browser.expect;
 import static io.muster.keyspace.server.V3Browser.find;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,17 +99,16 @@ class V3ConsoleAccessTest {
         for (int i = 0; i < 10; i++) {
             assertShows(browser.logIn(403, "ann", "wrong" + i), "Invalid username or password.");
         }
-        // One more guess is allowed every 10 s.
-        Eventually.await(
-                "the limit on the API",
-                () -> browser.attempt("auth/authenticate", "{'name':'ann','password':'" + System.nanoTime() + "'}")
-                                .statusCode()
-                        == 429);
-        Eventually.await(
-                "the limit on the page",
-                () -> browser.post("/kv/log-in", "name", "ann", "password", "" + System.nanoTime())
-                                .statusCode()
-                        == 429);
+        // One more guess is allowed every 10 s, but neither way has ten of its own.
+        List<Integer> onApi = new ArrayList<>();
+        List<Integer> onPage = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            onApi.add(browser.attempt("auth/authenticate", "{'name':'ann','password':'api" + i + "'}")
+                    .statusCode());
+            onPage.add(browser.post("/kv/log-in", "name", "ann", "password", "page" + i)
+                    .statusCode());
+        }
+        assertTrue(onApi.contains(429) && onPage.contains(429), onApi + " " + onPage);
     }
 
     @Test

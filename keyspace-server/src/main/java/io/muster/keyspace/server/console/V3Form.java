@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// @param escaped whether the value is in the notation of [Escapes], because a browser would change its bytes
 /// @param error why it was rejected; empty at first
 record V3Form(String key, long revision, String value, boolean crlf, boolean escaped, String error) {
+    // Binary values and JSON have long lines.
+    private static final int COLUMNS = 70;
+    private static final int WRAPPED_ROWS_MAX = 16;
+
     /// The form for a new key that starts with these bytes.
     static V3Form in(ByteString prefix) {
         return new V3Form(Escapes.of(prefix), 0, "", false, false, "");
@@ -68,6 +72,6 @@ record V3Form(String key, long revision, String value, boolean crlf, boolean esc
     }
 
     long rows() {
-        return KeyForm.rows(value);
+        return Math.max(KeyForm.rows(value), Math.min(WRAPPED_ROWS_MAX, value.length() / COLUMNS + 1));
     }
 }

@@ -79,21 +79,26 @@ record V3Refusal(@Nullable RefusedPart refused, ConsolePage.@Nullable LogInPart 
             return logIn(403, visit.user(), visit.token().isEmpty() ? "" : "Your session has expired.", here, "");
         }
         RefusedPart part = error.equals(V3Error.PERMISSION_DENIED)
-                ? new RefusedPart(
-                        visit.user() + " cannot read these keys",
-                        "Log in as another user, or add read permission with “etcdctl role grant-permission”.",
-                        readable(visit))
+                ? denied(visit)
                 : new RefusedPart("Cannot show this page", error.text(), List.of());
         return new V3View(
                 GatewayErrors.status(error), "v3-refused", part.headline(), new V3Refusal(part, null, here, ""));
     }
 
-    private static List<KeyLink> readable(V3Visit visit) {
-        return visit.inspect(store -> Result.of(store.readable(READABLE_MAX))) instanceof Result.Ok<List<KeyRange>> ok
-                ? ok.value().stream()
-                        .flatMap(range -> V3Span.linkTo(range).stream())
-                        .toList()
+    private static RefusedPart denied(V3Visit visit) {
+        List<KeyRange> ranges = visit.inspect(store -> Result.of(store.readable(READABLE_MAX + 1)))
+                        instanceof Result.Ok<List<KeyRange>> ok
+                ? ok.value()
                 : List.of();
+        List<KeyLink> links = ranges.stream()
+                .flatMap(range -> V3Span.linkTo(range).stream())
+                .limit(READABLE_MAX)
+                .toList();
+        return new RefusedPart(
+                visit.user() + " cannot read these keys",
+                "Log in as another user, or add read permission with “etcdctl role grant-permission”."
+                        + (links.size() < ranges.size() ? " Only some of your permissions are listed here." : ""),
+                links);
     }
 
     private static V3View logIn(int status, String name, String error, String here, String unsaved) {
