@@ -258,6 +258,8 @@ class V3CommandsTest {
         assertEquals("/both\nv3\n", run.apply("--command-timeout 60s get /both").out());
         assertTrue(run.apply("auth status").out().startsWith("Authentication Status: false\n"));
         assertTrue(run.apply("help lease grant").out().startsWith("etcdctl lease grant: "));
+        assertTrue(run.apply("get /both --debug").out().startsWith("Incorrect Usage."));
+        assertTrue(run.apply("--ttl 5 lock /both true").out().startsWith("Incorrect Usage."));
         assertEquals("No help topic for 'en'\n", run.apply("auth en").out());
         assertTrue(run.apply("get /both --prefix --limt 1").err().startsWith("Error: unknown flag: --limt"));
         env.put("ETCDCTL_API", "2");

@@ -11,11 +11,15 @@ import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Finds and runs the command of a line. Options may stand anywhere before `--`.
 public final class V3Program {
     private static final Flag HELP = Flag.toggle("help", "show help").withLetter("h");
+
+    // Misplacing one of these in a v2 line must not run it on v3's keys or users.
+    private static final Set<String> ALSO_IN_V2 = Set.of("debug", "ttl", "endpoints", "discovery-srv", "help");
 
     private final String name;
     private final V3Command.Group root;
@@ -50,17 +54,22 @@ public final class V3Program {
         return find(words).isExact();
     }
 
-    /// Whether a line names a command in full, and that command has the option that v2 rejects.
+    /// Whether a line in which v2 rejects an option names a command in full, with an option that only v3 has.
     public boolean accepts(List<String> args, BadFlag rejected) {
         Found found = find(args);
         List<Flag> flags = flags(found.command());
+        FlagScanner option = new FlagScanner(List.of(rejected.word()));
+        boolean onlyV3 = option.next() && !ALSO_IN_V2.contains(option.name());
         try {
-            var _ = parse(flags, found.rest());
-            return found.isExact();
+            Arguments line = parse(flags, found.rest());
+            for (Flag flag : flags) {
+                onlyV3 |= line.isGiven(flag) && !ALSO_IN_V2.contains(flag.name());
+            }
+            // Both APIs list the same members.
+            return found.isExact() && (onlyV3 || found.path().equals("member list"));
         } catch (BadFlag e) {
             // The v3 error is the useful one if the fault lies elsewhere.
-            FlagScanner option = new FlagScanner(List.of(rejected.word()));
-            return found.isExact() && option.next() && isUnknown(rejected) && named(flags, option.name()) != null;
+            return found.isExact() && onlyV3 && isUnknown(rejected) && named(flags, option.name()) != null;
         }
     }
 

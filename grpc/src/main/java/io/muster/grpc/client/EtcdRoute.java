@@ -114,6 +114,9 @@ final class EtcdRoute implements AutoCloseable {
                     return Optional.of(new Unreachable(reason.split(":", 2)[0].toLowerCase(Locale.ROOT), false));
                 }
             }
+            if (reason.startsWith("First received frame was not SETTINGS")) {
+                reason = "the response is not HTTP/2; check the URL's scheme, and that the member serves v3";
+            }
             return Optional.of(new Unreachable(reason.lines().findFirst().orElse(""), true));
         }
     }
