@@ -1,5 +1,6 @@
 package io.muster.mvcc;
 
+import static io.muster.mvcc.KvRequests.alarm;
 import static io.muster.mvcc.KvRequests.bytes;
 import static io.muster.mvcc.KvRequests.command;
 import static io.muster.mvcc.KvRequests.compact;
@@ -20,6 +21,8 @@ import io.muster.grpc.log.StoredAuth;
 import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredUser;
 import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.AlarmRequest;
+import io.muster.grpc.v3.AlarmType;
 import io.muster.grpc.v3.AuthRoleAddRequest;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.Permission;
@@ -58,6 +61,13 @@ class EtcdEntriesTest {
         assertFalse(allows("u", AUTH_REVISION, revoke(1)));
         assertTrue(allows("u", AUTH_REVISION, txn(put("mine", "").setLease(1))));
         assertTrue(allows("root", AUTH_REVISION - 1, addRole()));
+    }
+
+    @Test
+    void aFullStoreRejectsPutsExceptInNestedTransactions() {
+        assertTrue(allows("", 0, alarm(AlarmRequest.AlarmAction.ACTIVATE, 1, AlarmType.NOSPACE)));
+        assertFalse(allows("root", AUTH_REVISION, txn(put("a", ""))));
+        assertTrue(allows("root", AUTH_REVISION, txn(txn(put("a", "")))));
     }
 
     @Test

@@ -14,7 +14,7 @@ public final class Quota {
     public static long cost(V3Command command) {
         return switch (command.getKindCase()) {
             case PUT -> cost(command.getPut());
-            case TXN -> cost(command.getTxn());
+            case TXN -> cost(command.getTxn(), command.getEtcdVersion() == 0);
             case LEASE -> command.getLease().hasGrant() ? Version.OVERHEAD : 0;
             default -> 0;
         };
@@ -24,17 +24,18 @@ public final class Quota {
         return (long) Version.OVERHEAD + put.getKey().size() + put.getValue().size();
     }
 
-    private static long cost(TxnRequest txn) {
-        return Math.max(cost(txn.getSuccessList()), cost(txn.getFailureList()));
+    // etcd does not count nested transactions.
+    private static long cost(TxnRequest txn, boolean nested) {
+        return Math.max(cost(txn.getSuccessList(), nested), cost(txn.getFailureList(), nested));
     }
 
-    private static long cost(List<RequestOp> ops) {
+    private static long cost(List<RequestOp> ops, boolean nested) {
         long sum = 0;
         for (RequestOp op : ops) {
             if (op.hasRequestPut()) {
                 sum += cost(op.getRequestPut());
-            } else if (op.hasRequestTxn()) {
-                sum += cost(op.getRequestTxn());
+            } else if (nested && op.hasRequestTxn()) {
+                sum += cost(op.getRequestTxn(), true);
             }
         }
         return sum;

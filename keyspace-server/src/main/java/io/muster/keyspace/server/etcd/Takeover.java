@@ -62,7 +62,9 @@ public final class Takeover {
         EtcdOrigin found = EtcdOrigin.of(state, survey);
         this.origin = withV3 ? found : found.withComplete(false);
         // Without v2, even an empty store counts, so that v3 is served without waiting for all members.
-        boolean imports = origin.complete() && (!survey.isEmpty() || origin.exposure() == EtcdOrigin.Exposure.V2_OFF);
+        boolean isV3Only =
+                origin.exposure() == EtcdOrigin.Exposure.V2_OFF && survey.index() >= directory.snapshotIndex();
+        boolean imports = origin.complete() && (!survey.isEmpty() || isV3Only);
         this.v3 = imports ? new V3Import(directory, origin.version(), progress) : null;
         // etcd's store has only committed entries, and may be ahead of the commit index in the log.
         if (imports || hasNoV2Store()) {

@@ -62,7 +62,7 @@ record V3Survey(long bytes, boolean authEnabled, int version, long index, String
             return;
         }
         EtcdLog log = new EtcdLog(index, 0, taker);
-        new WalReader(log).readOn(directory.logsFrom(index), true);
+        new WalReader(log).readOn(directory.logsFrom(index), directory.isInUse());
         log.commitThrough(Long.MAX_VALUE);
     }
 
