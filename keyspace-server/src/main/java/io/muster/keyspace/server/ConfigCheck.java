@@ -22,9 +22,11 @@ final class ConfigCheck {
     private final List<String> lines = new ArrayList<>();
     private final Set<String> faults = new LinkedHashSet<>();
     private final List<ServerUrl> listening = new ArrayList<>();
+    private boolean servesV2;
 
     private ConfigCheck(ServerConfig config) {
         this.config = config;
+        this.servesV2 = config.clients().v2();
     }
 
     static ConfigCheck of(ServerConfig config) {
@@ -60,6 +62,7 @@ final class ConfigCheck {
                 + (proxy ? "" : ", peers on " + config.addresses().listenPeers()));
         attempt(() -> {
             DataDirCheck data = DataDirCheck.of(config);
+            servesV2 = data.servesV2();
             lines.add(data.action());
             data.warnings().forEach(this::warn);
         });
@@ -115,9 +118,8 @@ final class ConfigCheck {
 
     private List<String> differences() {
         List<String> differences = new ArrayList<>(List.of(
-                "the v3 data of an etcd directory is not migrated",
                 "Muster and etcd members cannot form one cluster; stop all etcd members before the first start"));
-        if (config.clients().v2() && !config.v2Requested()) {
+        if (servesV2 && !config.v2Requested()) {
             differences.add("the v2 API is served, which etcd 3.4 and later do only with --enable-v2");
         }
         differences.addAll(StartLog.pages(config.clients()));

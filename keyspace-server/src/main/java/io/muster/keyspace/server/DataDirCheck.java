@@ -4,6 +4,7 @@ import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.etcd.EtcdOrigin;
 import io.muster.keyspace.server.etcd.Takeover;
 import io.muster.keyspace.server.etcd.V04Takeover;
 import io.muster.keyspace.server.log.DataDir;
@@ -22,7 +23,8 @@ import java.util.Optional;
 ///
 /// @param action what the start would do, in one line
 /// @param warnings what it would warn about
-record DataDirCheck(String action, List<String> warnings) {
+/// @param servesV2 whether it would serve the v2 API
+record DataDirCheck(String action, List<String> warnings, boolean servesV2) {
     /// Checks the directory.
     ///
     /// @throws StartFailure with the reason why the start would be refused
@@ -38,12 +40,13 @@ record DataDirCheck(String action, List<String> warnings) {
         Path dataDir = config.dataDir();
         DataDir.check(dataDir, config.data().walDir());
         List<String> warnings = new ArrayList<>();
+        List<EtcdOrigin> origin = new ArrayList<>();
         Optional<Takeover.Preview> takeover = Takeover.preview(
                 config.data(),
                 config.name(),
                 config.forceNewCluster(),
                 V3Guard.importsV3(config),
-                new V3Guard(config, warnings::add));
+                new V3Guard(config, warnings::add).andThen(origin::add));
         if (takeover.isEmpty() && V04Takeover.isDue(dataDir)) {
             takeover = Optional.of(V04Takeover.preview(config.data(), config.name()));
         }
@@ -79,7 +82,11 @@ record DataDirCheck(String action, List<String> warnings) {
                         + Long.toHexString(identity.memberId()) + " of cluster "
                         + Long.toHexString(identity.clusterId())))
                 .orElse(proxy ? "resume a proxy" : "begin without data");
-        return new DataDirCheck("data directory " + dataDir + ": a start would " + action, warnings);
+        ServerConfig effective = origin.isEmpty() ? config : V3Guard.inherit(config, origin.getFirst());
+        return new DataDirCheck(
+                "data directory " + dataDir + ": a start would " + action,
+                warnings,
+                effective.clients().v2());
     }
 
     /// The identity of a new member; empty when it depends on other servers.

@@ -36,7 +36,7 @@ class ConfigCheckTest {
 
         assertTrue(check.passed(), check.report());
         assertTrue(check.report().contains("no effect: --backend-batch-limit"), check.report());
-        assertTrue(check.report().contains("differs from etcd: the v3 data"), check.report());
+        assertTrue(check.report().contains("differs from etcd: Muster and etcd members"), check.report());
         assertEquals(List.of(dir), files());
     }
 

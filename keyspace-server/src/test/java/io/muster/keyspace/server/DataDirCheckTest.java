@@ -54,6 +54,7 @@ class DataDirCheckTest {
             assertTrue(check.action().contains("take over member 8e9e05c52164694d of etcd 3.4, with 0 v2 keys and "));
             assertTrue(check.action().endsWith(OldData.V3_CONTENT), check::toString);
         }
+        assertFalse(ConfigCheck.of(config()).report().contains("the v2 API is served"));
         assertEquals(before, files());
     }
 

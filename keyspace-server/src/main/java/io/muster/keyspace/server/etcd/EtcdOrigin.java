@@ -142,7 +142,10 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
         return switch (exposure) {
             case NONE -> Optional.empty();
             case V2_OFF ->
-                Optional.of("etcd " + versionText() + " keeps the v2 API off by default and stored no v2 data here");
+                Optional.of("etcd " + versionText()
+                        + (version >= DbHead.WITHOUT_V2
+                                ? " has no v2 API"
+                                : " keeps the v2 API off by default and stored no v2 data here"));
             case V3_AUTH -> Optional.of("v3 authentication protected this etcd, and it does not apply to the v2 API");
             case UNKNOWN -> Optional.of("v3 authentication may have protected this etcd");
         };

@@ -286,7 +286,7 @@ public final class Takeover {
             }
         });
         LOG.info(
-                "took over {} of another etcd, with {} keys at index {}{}; its files stay as they were, so to go back, stop"
+                "took over {} of another etcd, with {} v2 keys at index {}{}; its files stay as they were, so to go back, stop"
                         + " this server and start the old one",
                 dataDir,
                 state.image().root().size(),
