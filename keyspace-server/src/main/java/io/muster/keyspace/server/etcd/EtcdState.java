@@ -85,7 +85,7 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
     /// The Raft index of the last request to the v3 API after the snapshot, committed or not; 0 when there is none.
     long lastV3Request() throws IOException {
         for (EtcdEntry entry : log.uncommitted().reversed()) {
-            if (V3Request.of(entry).isPresent()) {
+            if (LoggedV3Write.of(entry).isPresent()) {
                 return entry.index();
             }
         }

@@ -17,8 +17,7 @@ record V3Survey(long bytes, boolean authEnabled, int version, long index, String
 
     static final V3Survey NONE = new V3Survey(0, false, 0, 0, "");
 
-    /// @param lastRequest the index of the last v3 request after the snapshot; the log is only read if the file lacks
-    // it
+    /// @param lastRequest the last v3 request after the snapshot; the log is only read if the file lacks it
     static V3Survey of(EtcdDirectory directory, long lastRequest) {
         try {
             DbHead db = DbHead.read(directory);
@@ -86,9 +85,9 @@ record V3Survey(long bytes, boolean authEnabled, int version, long index, String
         }
 
         private void take(EtcdEntry entry) throws IOException {
-            V3Request.of(entry).ifPresent(request -> {
+            LoggedV3Write.of(entry).ifPresent(request -> {
                 bytes += entry.data().size();
-                enablesAuth |= request.kind() == V3Request.Kind.AUTH_ENABLE;
+                enablesAuth |= request.kind() == LoggedV3Write.Kind.AUTH_ENABLE;
             });
         }
     }

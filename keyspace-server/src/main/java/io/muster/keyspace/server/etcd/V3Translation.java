@@ -32,7 +32,7 @@ record V3Translation(int version) {
     /// The command of an entry; none if it cannot change the v3 store.
     List<V3Command> commands(EtcdEntry entry) throws IOException {
         try {
-            Optional<V3Request> request = V3Request.of(entry);
+            Optional<LoggedV3Write> request = LoggedV3Write.of(entry);
             if (request.isEmpty()) {
                 return List.of();
             }
@@ -46,7 +46,7 @@ record V3Translation(int version) {
         }
     }
 
-    private void fill(V3Command.Builder command, V3Request.Kind kind, ByteString body) throws IOException {
+    private void fill(V3Command.Builder command, LoggedV3Write.Kind kind, ByteString body) throws IOException {
         AuthCommand.Builder auth = AuthCommand.newBuilder();
         switch (kind) {
             case PUT -> command.getPutBuilder().mergeFrom(body);

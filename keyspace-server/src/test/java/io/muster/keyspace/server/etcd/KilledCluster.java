@@ -43,19 +43,19 @@ public final class KilledCluster {
             log.entry(
                     1,
                     EtcdEntry.REQUEST,
-                    V3Request.of(entry).isPresent() ? entry.data().toByteArray() : new byte[0]);
+                    LoggedV3Write.of(entry).isPresent() ? entry.data().toByteArray() : new byte[0]);
         }
-        return log.v3("root", V3Request.Kind.AUTH_DISABLE.field, new byte[0])
+        return log.v3("root", LoggedV3Write.Kind.AUTH_DISABLE.field, new byte[0])
                 .v3(
                         "",
-                        V3Request.Kind.LEASE_GRANT.field,
+                        LoggedV3Write.Kind.LEASE_GRANT.field,
                         LeaseGrantRequest.newBuilder()
                                 .setID(1)
                                 .setTTL(2)
                                 .build()
                                 .toByteArray())
-                .v3("", V3Request.Kind.PUT.field, put("/leased", 1))
-                .v3("", V3Request.Kind.PUT.field, put("/last", 0));
+                .v3("", LoggedV3Write.Kind.PUT.field, put("/leased", 1))
+                .v3("", LoggedV3Write.Kind.PUT.field, put("/last", 0));
     }
 
     static byte[] put(String key, long lease) {

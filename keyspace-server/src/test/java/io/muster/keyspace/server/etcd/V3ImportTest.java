@@ -88,7 +88,7 @@ class V3ImportTest {
         Files.delete(db);
         var add = AuthUserAddRequest.newBuilder().setName("u").setPassword("sécret");
         founded(1)
-                .v3("", V3Request.Kind.USER_ADD.field, add.build().toByteArray())
+                .v3("", LoggedV3Write.Kind.USER_ADD.field, add.build().toByteArray())
                 .state(1, 0, 3)
                 .save(data.resolve(LOG));
         StoredUser user = Objects.requireNonNull(takeOver().state.auth().user("u"));
@@ -137,7 +137,7 @@ class V3ImportTest {
                 .members(MemberEntry.ADD, 1, address(1))
                 .v3("", 1300, LogWriter.message(out -> out.writeString(1, "3.6.0")))
                 .members(MemberEntry.ADD_LEARNER, 2, address(2))
-                .v3("", V3Request.Kind.PUT.field, KilledCluster.put("a", 0))
+                .v3("", LoggedV3Write.Kind.PUT.field, KilledCluster.put("a", 0))
                 .v3("", 1301, LogWriter.message(out -> {
                     out.writeUInt64(1, 1);
                     out.writeByteArray(2, LogWriter.message(attributes -> {

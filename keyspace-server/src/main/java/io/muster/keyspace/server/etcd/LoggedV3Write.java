@@ -7,7 +7,7 @@ import java.util.Optional;
 /// A request in etcd's log that may change the v3 store.
 ///
 /// @param header names the user and its auth revision
-record V3Request(Kind kind, ByteString body, ProtoFields header) {
+record LoggedV3Write(Kind kind, ByteString body, ProtoFields header) {
     private static final int HEADER = 100;
 
     /// Lease checkpoints are left out, because leases restart with their full TTL.
@@ -39,7 +39,7 @@ record V3Request(Kind kind, ByteString body, ProtoFields header) {
     }
 
     /// Empty for any other entry.
-    static Optional<V3Request> of(EtcdEntry entry) throws IOException {
+    static Optional<LoggedV3Write> of(EtcdEntry entry) throws IOException {
         if (entry.type() != EtcdEntry.REQUEST) {
             return Optional.empty();
         }
@@ -50,7 +50,7 @@ record V3Request(Kind kind, ByteString body, ProtoFields header) {
                 // The action 0 only lists alarms.
                 if (envelope.has(kind.field)
                         && (kind != Kind.ALARM || envelope.message(kind.field).number(1) != 0)) {
-                    return Optional.of(new V3Request(kind, envelope.bytes(kind.field), envelope.message(HEADER)));
+                    return Optional.of(new LoggedV3Write(kind, envelope.bytes(kind.field), envelope.message(HEADER)));
                 }
             }
         }
