@@ -40,11 +40,13 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A migration to a real member, with other clients and lost responses at chosen moments.
+@Tag("integration")
 class MigrateFaultsTest {
     private static final Reply TIMEOUT = new Reply.Failed(Code.DEADLINE_EXCEEDED, "context deadline exceeded", true);
     private static final AtomicInteger TESTS = new AtomicInteger();

@@ -53,7 +53,7 @@ final class CopyTxn {
 
     /// Has the member check its limits and the permissions, on a request of the same size and shape whose condition
     /// never holds. It has deletes in place of puts, because even a put that is not run can raise the NOSPACE
-    // alarm.
+    /// alarm.
     void rehearse() throws CommandFailure {
         TxnRequest never = request(
                 -1,
