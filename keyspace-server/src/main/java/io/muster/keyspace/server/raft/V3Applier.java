@@ -46,7 +46,7 @@ final class V3Applier {
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
     private volatile long lastQueued;
-    private volatile long lastUnderV2Auth;
+    private volatile long enabledUnderV2Auth;
     private volatile boolean closed;
     private volatile @Nullable Access incomingAccess;
 
@@ -99,8 +99,8 @@ final class V3Applier {
         long weight = entry.weight();
         backlog.addAndGet(weight);
         lastQueued = Math.max(lastQueued, entry.index());
-        if (entry.v2Auth()) {
-            lastUnderV2Auth = entry.index();
+        if (entry.v2Auth() && V3Data.enablesAuth(entry)) {
+            enabledUnderV2Auth = entry.index();
         }
         V3Jobs.Job job = () -> {
             if (!data.has(entry)) {
@@ -141,7 +141,7 @@ final class V3Applier {
 
     /// See [V3Log#isBehindV2Auth].
     boolean isBehindV2Auth() {
-        return data.state().appliedIndex() < lastUnderV2Auth;
+        return data.state().appliedIndex() < enabledUnderV2Auth;
     }
 
     /// Call once the v2 store has the state of the snapshot too.

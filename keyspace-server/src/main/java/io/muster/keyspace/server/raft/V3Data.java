@@ -149,6 +149,11 @@ final class V3Data implements AutoCloseable {
         return store.apply(entry.index(), entry.time(), commands, entry.v2Auth());
     }
 
+    static boolean enablesAuth(V3Entry entry) {
+        return entry.commands().stream()
+                .anyMatch(command -> parse(command).getAuth().hasEnable());
+    }
+
     /// See [MvccStore#purge].
     boolean purge() {
         return store.purge();

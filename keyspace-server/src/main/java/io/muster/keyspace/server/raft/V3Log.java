@@ -46,7 +46,7 @@ public interface V3Log {
         return null;
     }
 
-    /// Whether the store has yet to apply an entry from a time when v2 auth was enabled.
+    /// Whether the store has yet to apply an `AuthEnable` from a time when v2 auth was enabled.
     default boolean isBehindV2Auth() {
         return false;
     }

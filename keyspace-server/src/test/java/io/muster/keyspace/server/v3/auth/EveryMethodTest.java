@@ -20,6 +20,7 @@ import io.muster.grpc.v3.AuthDisableRequest;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
 import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
@@ -199,9 +200,37 @@ class EveryMethodTest {
         AuthCalls.addUser(guest, "root");
         enableV2();
         var member = cluster.members().member(id);
+        whileStoreIsStalled(() -> {
+            var _ = member.v3().propose(request(V3Command.class, "identity { root: true } auth { enable {} }"));
+            // This puts the two changes into different entries.
+            putV2User("ann", "new");
+            TestCluster.await(member.change(new AccessChange.Disable()));
+            assertFalse(member.access().enabled() || member.v3().state().auth().enabled());
+
+            assertEquals(USER_EMPTY, guest.error(request(RangeRequest.class, "key: 'x/1' serializable: true")));
+        });
+    }
+
+    @Test
+    void keysOpenWithTheEndOfV2AuthWhileTheStoreLagsBehindWrites() {
+        enableV2();
+        var member = cluster.members().member(id);
+        whileStoreIsStalled(() -> {
+            var _ = member.v3().propose(request(V3Command.class, "identity { root: true } put { key: 'later' }"));
+            putV2User("ann", "new");
+            TestCluster.await(member.change(new AccessChange.Disable()));
+
+            var found = guest.call(request(RangeRequest.class, "key: 'k' serializable: true"), RangeResponse.class);
+            assertEquals(1, found.getCount());
+        });
+    }
+
+    // The store stops after a put of the key `k`.
+    private void whileStoreIsStalled(Runnable steps) {
+        V3Log log = cluster.members().member(id).v3();
         var stalled = new CompletableFuture<Void>();
         var resumed = new CompletableFuture<Void>();
-        member.v3().subscribe(new V3Log.Listener() {
+        log.subscribe(new V3Log.Listener() {
             @Override
             public void applied(List<Revision> revisions, MvccState state) {
                 stalled.complete(null);
@@ -212,15 +241,9 @@ class EveryMethodTest {
             public void replaced(MvccState state) {}
         });
         try {
-            var _ = member.v3().propose(request(V3Command.class, "identity { root: true } put { key: 'k' }"));
+            var _ = log.propose(request(V3Command.class, "identity { root: true } put { key: 'k' }"));
             TestCluster.await(stalled);
-            var _ = member.v3().propose(request(V3Command.class, "identity { root: true } auth { enable {} }"));
-            // This puts the two changes into different entries.
-            putV2User("ann", "new");
-            TestCluster.await(member.change(new AccessChange.Disable()));
-            assertFalse(member.access().enabled() || member.v3().state().auth().enabled());
-
-            assertEquals(USER_EMPTY, guest.error(request(RangeRequest.class, "key: 'x/1' serializable: true")));
+            steps.run();
         } finally {
             resumed.complete(null);
         }
