@@ -156,9 +156,15 @@ public final class BoltSnapshot implements Closeable {
         return db.has(BoltNames.V2) && !isFromMuster();
     }
 
-    /// Whether the file is from a Muster cluster that has never used v3.
+    /// Whether the file is from a Muster cluster without v3 data. A login with a v2 user does not count.
     public boolean isOnlyV2() throws IOException {
-        return isFromMuster() && db.isEmpty(BoltNames.AUTH);
+        for (String bucket : List.of(
+                BoltNames.KEY, BoltNames.META, BoltNames.LEASE, BoltNames.USERS, BoltNames.ROLES, BoltNames.ALARM)) {
+            if (!db.isEmpty(bucket)) {
+                return false;
+            }
+        }
+        return isFromMuster();
     }
 
     /// The v2 state of a file that [#isFromMuster], as the bytes of a [SnapshotFile].
