@@ -55,7 +55,7 @@ dump() {
 dump servers &
 trap 'wait; rm -rf "$work"' EXIT
 (. launch/etcdctl.sh && dump etcdctl)
-[ ! -e "$lists/etcdctl-v3.list" ] || (unset ETCDCTL_API && . launch/etcdctl.sh && . launch/etcdctl-v3.sh && dump etcdctl-v3)
+(unset ETCDCTL_API && . launch/etcdctl.sh && . launch/etcdctl-v3.sh && dump etcdctl-v3)
 (. launch/check.sh && dump check)
 (. launch/fleet.sh && dump fleet)
 wait $!

@@ -80,7 +80,7 @@ class PackageIT {
                 LIMIT);
 
         assertEquals(0, laid.exitCode(), laid.output() + laid.errors());
-        for (String archive : List.of("servers.jsa", "etcdctl.jsa", "check.jsa", "fleet.jsa")) {
+        for (String archive : List.of("servers.jsa", "etcdctl.jsa", "etcdctl-v3.jsa", "check.jsa", "fleet.jsa")) {
             assertEquals(
                     -1,
                     Files.mismatch(
