@@ -17,6 +17,18 @@ final class EtcdGroup {
         this.learners.addAll(learners);
     }
 
+    /// Whether etcd rejected a change because of its learners. It allows one; only etcd 3.6 can be set to more, and
+    /// its accepted changes are read from the bbolt file.
+    boolean rejects(MemberEntry change) {
+        return change.promotes()
+                ? !learners.contains(change.member())
+                : change.kind() == MemberEntry.ADD_LEARNER && !learners.isEmpty();
+    }
+
+    EtcdGroup copy() {
+        return new EtcdGroup(List.copyOf(voters), List.copyOf(learners));
+    }
+
     void apply(MemberEntry change, long raftIndex) {
         if (change.kind() == MemberEntry.UPDATE) {
             return;

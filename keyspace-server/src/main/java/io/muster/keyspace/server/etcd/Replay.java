@@ -54,9 +54,9 @@ final class Replay {
         return replay;
     }
 
-    /// A copy of the keys that goes its own way. Its group begins empty.
+    /// A copy of the keys that goes its own way.
     Replay fork() {
-        Replay copy = new Replay(new Namespaces(keys.image(), system.root()), new EtcdGroup(List.of(), List.of()), now);
+        Replay copy = new Replay(new Namespaces(keys.image(), system.root()), group.copy(), now);
         copy.valueSums.putAll(valueSums);
         copy.contained = contained;
         return copy;
@@ -122,7 +122,7 @@ final class Replay {
         }
         if (entry.type() == EtcdEntry.MEMBERS) {
             MemberEntry change = MemberEntry.parse(entry.data());
-            int indices = system.apply(change);
+            int indices = group.rejects(change) ? 0 : system.apply(change);
             if (indices > 0) {
                 group.apply(change, entry.index());
             }

@@ -118,6 +118,24 @@ class ReplayTest {
     }
 
     @Test
+    void rejectedChangesOfLearnersHaveNoEffect() throws IOException {
+        log.members(MemberEntry.ADD, 1, "{\"peerURLs\":[\"http://a:1\"]}") // 1
+                .members(MemberEntry.ADD, 1, "{\"isPromote\":true}") // not a learner
+                .members(MemberEntry.ADD_LEARNER, 2, "{\"peerURLs\":[\"http://b:1\"]}") // 2
+                .members(MemberEntry.ADD_LEARNER, 3, "{\"peerURLs\":[\"http://c:1\"]}"); // too many learners
+        Replay replay = replay();
+        assertEquals(List.of(1L, 2L), replay.group().asOf(99).members());
+        assertEquals(List.of(2L), List.copyOf(replay.fork().image().members().learners()));
+
+        log.members(MemberEntry.ADD, 2, "{\"isPromote\":true}") // 3
+                .members(MemberEntry.ADD_LEARNER, 4, "{\"peerURLs\":[\"http://c:1\"]}") // 4
+                .members(MemberEntry.ADD, 4, "{\"isPromote\":true}"); // 5
+        replay = replay();
+        assertEquals(List.of(1L, 2L, 4L), replay.group().asOf(99).voters());
+        assertEquals(5, replay.index());
+    }
+
+    @Test
     void whatComesAfterAnImageCanBeDoneToItElsewhere() throws IOException {
         log.set("/1/a", "1")
                 .state(1, 1, 1)
