@@ -53,8 +53,7 @@ record DbHead(Path file, long index, int version, ClusterMembers members, boolea
         if ((db.has(BoltNames.ALARM) || db.has(BoltNames.AUTH)) && !db.has(BoltNames.KEY)) {
             throw new Damage(file, "it has no bucket key");
         }
-        int version = Math.max(
-                version(db, BoltNames.CLUSTER, "clusterVersion"), version(db, BoltNames.META, "storageVersion"));
+        int version = version(db);
         boolean hasData = db.find(BoltNames.META, BoltNames.SCHEDULED_COMPACTION, _ -> true)
                 .isPresent();
         for (String bucket :
@@ -73,6 +72,20 @@ record DbHead(Path file, long index, int version, ClusterMembers members, boolea
                                 BoltNames.AUTH_ENABLED,
                                 value -> !value.equals(ByteString.copyFrom(new byte[1])))
                         .orElse(false));
+    }
+
+    /// A cluster has version 3.0 until all of its members have been up, whichever etcd runs it. The file of a later
+    /// etcd then counts as that of 3.4 or 3.5, whose defaults expose the least.
+    static int version(BoltFile db) throws IOException {
+        int named = Math.max(
+                version(db, BoltNames.CLUSTER, BoltNames.CLUSTER_VERSION),
+                version(db, BoltNames.META, "storageVersion"));
+        // The auth revision came with etcd 3.1, and the term with 3.5.
+        if (named > 300
+                || db.find(BoltNames.AUTH, BoltNames.AUTH_REVISION, _ -> true).isEmpty()) {
+            return named;
+        }
+        return db.find(BoltNames.META, "term", _ -> true).isPresent() ? 305 : 304;
     }
 
     private static int version(BoltFile db, String bucket, String key) throws IOException {

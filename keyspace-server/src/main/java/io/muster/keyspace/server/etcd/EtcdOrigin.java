@@ -91,7 +91,8 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
     }
 
     /// The origin of a member that is restored from a snapshot of etcd, which has only v3 data.
-    public static EtcdOrigin ofSnapshot(int version) {
+    public static EtcdOrigin ofSnapshot(BoltFile snapshot) throws IOException {
+        int version = Math.max(300, DbHead.version(snapshot));
         return new EtcdOrigin(version, version >= V2_OFF_BY_DEFAULT ? Exposure.V2_OFF : Exposure.NONE, "", true);
     }
 

@@ -30,9 +30,6 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /// A snapshot in etcd's format, saved by Muster or by etcd, or a copy of etcd's `member/snap/db`.
@@ -43,7 +40,6 @@ public final class BoltSnapshot implements Closeable {
     private static final int HASH_BYTES = 32;
     // Every page size is a multiple of it.
     private static final int SECTOR = 512;
-    private static final Pattern VERSION = Pattern.compile("(\\d)\\.(\\d{1,2})\\..*");
 
     private final Path file;
     private final BoltFile db;
@@ -192,12 +188,7 @@ public final class BoltSnapshot implements Closeable {
 
     /// The etcd that wrote the file. Its TLS rules must continue to apply.
     EtcdOrigin etcdOrigin() throws IOException {
-        Optional<Matcher> named = db.find(BoltNames.CLUSTER, BoltNames.CLUSTER_VERSION, ByteString::toStringUtf8)
-                .map(VERSION::matcher)
-                .filter(Matcher::matches);
-        int version = named.map(parts -> 100 * Integer.parseInt(parts.group(1)) + Integer.parseInt(parts.group(2)))
-                .orElse(300);
-        return EtcdOrigin.ofSnapshot(Math.max(300, version));
+        return EtcdOrigin.ofSnapshot(db);
     }
 
     /// Converts the v3 data in a temporary folder.

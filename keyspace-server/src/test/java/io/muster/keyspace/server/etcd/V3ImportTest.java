@@ -173,6 +173,19 @@ class V3ImportTest {
     }
 
     @Test
+    void aClusterWithAMemberThatNeverStartedKeepsTheDefaultsOfItsEtcd() throws IOException {
+        Files.writeString(db, Files.readString(db, ISO_8859_1).replace("3.4.0", "3.0.0"), ISO_8859_1);
+        founded(1).set("/0/version", "3.0.0").state(1, 0, 3).save(data.resolve(LOG));
+        prepare();
+        try (BoltFile snapshot = BoltFile.open(db)) {
+            for (EtcdOrigin origin : List.of(EtcdOrigin.saved(data).orElseThrow(), EtcdOrigin.ofSnapshot(snapshot))) {
+                assertEquals(304, origin.version());
+                assertTrue(origin.closedBecause().isPresent());
+            }
+        }
+    }
+
+    @Test
     void aSnapshotRecordMayHaveTheMembersOfEtcd35() throws IOException {
         EtcdLog log = new EtcdLog(7, 2, _ -> {});
         new LogWriter(true)
