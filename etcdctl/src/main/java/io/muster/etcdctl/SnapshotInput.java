@@ -90,6 +90,10 @@ record SnapshotInput(String name, Checksum checksum, FileProgress progress, Term
                 throw SnapshotCommands.fault("snapshot missing hash but --skip-hash-check=false: " + name
                         + " is cut short, or is a copy of member/snap/db, which needs that option");
             }
+            if (found == BoltSnapshot.Checksum.MISSING && checksum == Checksum.IF_PRESENT) {
+                terminal.printError("Warning: " + name + " has no checksum, so its values were not verified; it is cut"
+                        + " short, or is a copy of member/snap/db");
+            }
             return reader.bolt(snapshot);
         } catch (IOException e) {
             // Reports of damage start with the path, which may be a temporary one.
