@@ -63,6 +63,29 @@ class V3ReportTest {
     }
 
     @Test
+    void backupAfterARollbackNamesBothCopies() throws IOException {
+        Takeover.prepare(new DataSettings(data, null, Retention.DEFAULT, 0), "m", false, true, _ -> {});
+        Files.createFile(data.resolve("member/wal/0000000000000001-0000000000001000.wal"));
+        String target = "--backup-dir=" + root.resolve("backup");
+
+        CommandLine refused = etcdctl("backup", "--data-dir=" + data, target);
+        assertEquals(1, refused.exitCode());
+        assertTrue(refused.err().contains("use --data-dir " + data.resolve("muster")), refused.err());
+        assertEquals(1, etcdctl("import", "--dry-run", "--data-dir=" + data).exitCode());
+
+        CommandLine own = etcdctl("backup", "--data-dir=" + data.resolve("muster"), target);
+        assertTrue(own.out().contains(" and 95 v3 keys"), own.out() + own.err());
+    }
+
+    @Test
+    void statusWarnsOfAMissingChecksum() {
+        CommandLine result =
+                etcdctl("snapshot", "status", data.resolve("member/snap/db").toString());
+        assertEquals(0, result.exitCode(), result.err());
+        assertTrue(result.err().contains("has no checksum"), result.err());
+    }
+
+    @Test
     void backupRefusesToOmitDamagedV3Data() throws IOException {
         Files.writeString(data.resolve("member/snap/db"), "garbage");
         CommandLine result = etcdctl("backup", "--data-dir=" + data, "--backup-dir=" + root.resolve("backup"));

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.etcd;
 
+import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.log.MemberDir;
@@ -124,6 +125,14 @@ public record EtcdOrigin(int version, Exposure exposure, String v3, boolean comp
                         + (exposure == Exposure.UNKNOWN
                                 ? ""
                                 : ". To serve it, start a new cluster from a copy made by etcdctl backup"));
+    }
+
+    /// The warning that v3 clients need credentials, which etcd did not ask of them; empty when nothing changes.
+    public Optional<String> v3LoginWarning(Access v2) {
+        return complete && !v3.isEmpty() && v2.enabled() && exposure != Exposure.V3_AUTH
+                ? Optional.of("only v2 authentication is enabled, so unlike etcd, Muster requires v2's root user from"
+                        + " v3 clients; give them its password, or enable v3 authentication")
+                : Optional.empty();
     }
 
     /// Why the v3 API needs `--enable-v3=true`; empty when it does not.

@@ -160,13 +160,24 @@ public final class Takeover {
             guard.accept(takeover.origin);
             return Optional.of(new Preview(
                     identity,
-                    "take over member %x of etcd %s, with %d v2 keys%s"
+                    "take over member %x of etcd %s, with %d v2 keys%s%s"
                             .formatted(
                                     identity.memberId(),
                                     takeover.origin.versionText(),
                                     takeover.state.image().root().size(),
-                                    takeover.v3Text())));
+                                    takeover.v3Text(),
+                                    takeover.v3LoginWarning()
+                                            .map(warning -> ". Warning: " + warning)
+                                            .orElse(""))));
         });
+    }
+
+    /// Checks that etcd has not written to a directory since its takeover.
+    ///
+    /// @throws UnusableDataDir when it has, as after a rollback
+    public static void requireCurrent(DataSettings data) throws IOException {
+        var _ = V04Takeover.isDue(data.dataDir());
+        var _ = isDone(data, find(data));
     }
 
     // A full disk must not keep the member from starting.
@@ -292,7 +303,12 @@ public final class Takeover {
                 state.image().root().size(),
                 hasNoV2Store() ? image.index() : state.image().index(),
                 v3Text());
+        v3LoginWarning().ifPresent(LOG::warn);
         return new WrittenState(meta, image);
+    }
+
+    private Optional<String> v3LoginWarning() {
+        return origin.v3LoginWarning(image.access());
     }
 
     private void importV3(V3Import from, Path store) throws IOException {

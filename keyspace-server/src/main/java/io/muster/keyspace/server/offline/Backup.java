@@ -4,6 +4,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.etcd.EtcdContent;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
+import io.muster.keyspace.server.etcd.Takeover;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.DataDirCopy;
 import io.muster.keyspace.server.log.DataSettings;
@@ -86,6 +87,7 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         MemberIdentity identity = DataDir.inspect(dataDir)
                 .orElseThrow(() -> new UnusableDataDir(
                         dataDir + " has no data of keyspace-server: use the directory of its --data-dir"));
+        refuseRolledBack(data);
         MemberInfo member = identity.members().stream()
                 .filter(founder -> founder.id() == identity.memberId())
                 .findFirst()
@@ -156,6 +158,20 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
                     throw e;
                 }
             }
+        }
+    }
+
+    private static void refuseRolledBack(DataSettings data) throws IOException {
+        try {
+            Takeover.requireCurrent(data);
+        } catch (UnusableDataDir e) {
+            throw new UnusableDataDir(
+                    e.getMessage() + ". To read Muster's data instead, use --data-dir "
+                            + data.dataDir().resolve("muster")
+                            + (data.walDir() == null
+                                    ? ""
+                                    : " --wal-dir " + data.walDir().resolve("muster")),
+                    e);
         }
     }
 
