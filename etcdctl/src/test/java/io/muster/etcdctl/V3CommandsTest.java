@@ -59,6 +59,7 @@ class V3CommandsTest {
         assertTrue(member.ok("get kv/a -w json --rev " + first)
                 .endsWith("\"kvs\":[{\"key\":\"a3YvYQ==\",\"create_revision\":" + first + ",\"mod_revision\":" + first
                         + ",\"version\":1,\"value\":\"MQ==\"}],\"count\":1}\n"));
+        assertEquals("kv/a\n2\n", member.ok("get kv/a --endpoints " + member.url() + ","));
         assertEquals("1\nkv/a\n2\n", member.ok("del kv/a --prev-kv"));
         assertEquals("2\n", member.ok("del --prefix kv/"));
     }
@@ -72,6 +73,10 @@ class V3CommandsTest {
             put bad v --lease xyz     | 128 | bad lease ID (strconv.ParseInt: parsing "xyz": invalid syntax)
             put bad v --lease 1       | 1   | etcdserver: requested lease not found
             put bad v --prevkv        | 1   | unknown flag: --prevkv
+            put bad v --cacert=       | 128 | empty string is passed to --cacert option
+            put bad v --cert= --key=  | 128 | empty string is passed to --cert option
+            put bad v --endpoints=,   | 128 | --endpoints names no member
+            user add bad:             | 128 | empty password
             get bad --order up        | 4   | bad sort order up
             get a b --prefix          | 128 | too many arguments
             lease keep-alive --once 1 | 2   | etcdserver: requested lease not found
@@ -260,6 +265,7 @@ class V3CommandsTest {
         assertTrue(run.apply("help lease grant").out().startsWith("etcdctl lease grant: "));
         assertTrue(run.apply("get /both --debug").out().startsWith("Incorrect Usage."));
         assertTrue(run.apply("--ttl 5 lock /both true").out().startsWith("Incorrect Usage."));
+        assertTrue(run.apply("--ttl 5 lock /both true --hex").out().startsWith("Incorrect Usage."));
         assertEquals("No help topic for 'en'\n", run.apply("auth en").out());
         assertTrue(run.apply("get /both --prefix --limt 1").err().startsWith("Error: unknown flag: --limt"));
         env.put("ETCDCTL_API", "2");

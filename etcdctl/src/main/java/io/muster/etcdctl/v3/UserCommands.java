@@ -47,6 +47,9 @@ final class UserCommands {
             if (colon == 0) {
                 throw Invocation.usage("empty user name is not allowed");
             }
+            if (colon > 0 && colon == name.length() - 1) {
+                throw Invocation.usage("empty password; give one after the colon, or use --no-password");
+            }
             password = colon < 0 ? readPassword(run, name) : name.substring(colon + 1);
             name = colon < 0 ? name : name.substring(0, colon);
         }

@@ -80,6 +80,13 @@ public final class V3Options {
     V3Options(Arguments line, Host host) throws CommandFailure {
         this.line = line;
         this.host = host;
+        // An unset shell variable must not turn TLS off.
+        for (Flag file : List.of(CERT, KEY, CA_CERT)) {
+            if (line.isGiven(file) && line.text(file).isEmpty()) {
+                throw Invocation.usage(
+                        "empty string is passed to --" + file.name() + " option; name a file, or omit the option");
+            }
+        }
         if (line.text(CERT).isEmpty() != line.text(KEY).isEmpty()) {
             throw Invocation.usage("--cert and --key go together: give both or none");
         }
@@ -88,7 +95,13 @@ public final class V3Options {
         String domain = line.text(DISCOVERY_SRV);
         if (domain.isEmpty()) {
             for (String url : line.text(ENDPOINTS).split(",", -1)) {
-                endpoints.add(url.strip());
+                // A list that a script has built may end with a comma.
+                if (!url.isBlank()) {
+                    endpoints.add(url.strip());
+                }
+            }
+            if (endpoints.isEmpty()) {
+                throw Invocation.usage("--endpoints names no member; give a client URL");
             }
         } else {
             for (Endpoint found : host.discover(domain, line.text(SRV_NAME), line.isSet(INSECURE_DISCOVERY))) {

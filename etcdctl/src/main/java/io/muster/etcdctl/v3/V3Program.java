@@ -21,6 +21,9 @@ public final class V3Program {
     // Misplacing one of these in a v2 line must not run it on v3's keys or users.
     private static final Set<String> ALSO_IN_V2 = Set.of("debug", "ttl", "endpoints", "discovery-srv", "help");
 
+    // In v2, the later options of these commands may be those of the user's program.
+    private static final Set<String> RUN_PROGRAMS_IN_V2 = Set.of("lock", "elect");
+
     private final String name;
     private final V3Command.Group root;
     private final List<Flag> globals;
@@ -62,7 +65,7 @@ public final class V3Program {
         boolean onlyV3 = option.next() && !ALSO_IN_V2.contains(option.name());
         try {
             Arguments line = parse(flags, found.rest());
-            for (Flag flag : flags) {
+            for (Flag flag : RUN_PROGRAMS_IN_V2.contains(found.path()) ? List.<Flag>of() : flags) {
                 onlyV3 |= line.isGiven(flag) && !ALSO_IN_V2.contains(flag.name());
             }
             // Both APIs list the same members.
