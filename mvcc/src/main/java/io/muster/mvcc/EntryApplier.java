@@ -142,7 +142,7 @@ final class EntryApplier {
             case ALARM -> withHeader(alarm(command.getAlarm()), writer);
             case LEASE -> withHeader(Leases.apply(command.getLease(), time, changes.tables(), writer::delete), writer);
             case AUTH -> {
-                AuthState.Change change = auth.apply(command.getAuth(), changes.tables());
+                AuthState.Change change = auth.apply(command, changes.tables());
                 if (change.result() instanceof Result.Ok) {
                     auth = change.state();
                 }

@@ -24,12 +24,15 @@ import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AlarmRequest;
 import io.muster.grpc.v3.AlarmType;
 import io.muster.grpc.v3.AuthRoleAddRequest;
+import io.muster.grpc.v3.AuthRoleGrantPermissionRequest;
+import io.muster.grpc.v3.AuthRoleRevokePermissionRequest;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.Permission;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.MemoryBackend;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /// Requests from etcd's log, and the first entry after them.
@@ -61,6 +64,39 @@ class EtcdEntriesTest {
         assertFalse(allows("u", AUTH_REVISION, revoke(1)));
         assertTrue(allows("u", AUTH_REVISION, txn(put("mine", "").setLease(1))));
         assertTrue(allows("root", AUTH_REVISION - 1, addRole()));
+    }
+
+    @Test
+    void aSecondGrantOfARangeKeepsTheFirstWhereEtcdDid() {
+        grantTwice();
+        assertTrue(allows("u", secured.state().auth().revision(), put("z", "")));
+    }
+
+    @Test
+    void aRevocationRemovesEveryPermissionForItsRange() {
+        grantTwice();
+        var revocation =
+                AuthRoleRevokePermissionRequest.newBuilder().setRole("r").setKey(bytes("z"));
+        applyAsRoot(AuthCommand.newBuilder().setRoleRevokePermission(revocation));
+        assertEquals(List.of(), typesOfZ());
+    }
+
+    @Test
+    void aNewGrantReplacesEveryPermissionForItsRange() {
+        grantTwice();
+        applyAsRoot(grantZ(Permission.Type.WRITE, ""));
+        assertEquals(List.of(Permission.Type.WRITE), typesOfZ());
+    }
+
+    @Test
+    void theLimitsOfNamesDoNotApply() {
+        String name = "n".repeat(2000);
+        assertTrue(allows(
+                "root",
+                AUTH_REVISION,
+                AuthCommand.newBuilder()
+                        .setRoleAdd(AuthRoleAddRequest.newBuilder().setName(name))));
+        assertTrue(secured.state().auth().roleNames().contains(name));
     }
 
     @Test
@@ -114,6 +150,36 @@ class EtcdEntriesTest {
                         .results()
                         .getFirst()
                 instanceof Result.Ok;
+    }
+
+    private void grantTwice() {
+        assertTrue(allows("root", AUTH_REVISION, grantZ(Permission.Type.READ, "zz")));
+        assertTrue(allows("root", AUTH_REVISION, grantZ(Permission.Type.WRITE, "")));
+        assertTrue(allows("root", AUTH_REVISION, grantZ(Permission.Type.READ, "")));
+        assertEquals(List.of(Permission.Type.WRITE, Permission.Type.READ), typesOfZ());
+    }
+
+    private List<Permission.Type> typesOfZ() {
+        return Objects.requireNonNull(secured.state().auth().role("r")).getPermissionsList().stream()
+                .filter(granted -> granted.getKey().equals(bytes("z"))
+                        && granted.getRangeEnd().isEmpty())
+                .map(Permission::getPermType)
+                .toList();
+    }
+
+    private void applyAsRoot(AuthCommand.Builder request) {
+        V3Command own = command(request)
+                .setIdentity(Identity.newBuilder().setRoot(true))
+                .build();
+        secured.apply(secured.appliedIndex() + 1, LATER, List.of(own));
+    }
+
+    private static AuthCommand.Builder grantZ(Permission.Type type, String end) {
+        var permission =
+                Permission.newBuilder().setPermType(type).setKey(bytes("z")).setRangeEnd(bytes(end));
+        return AuthCommand.newBuilder()
+                .setRoleGrantPermission(
+                        AuthRoleGrantPermissionRequest.newBuilder().setName("r").setPerm(permission));
     }
 
     private static void inherit(MvccStore store, Message.Builder... requests) {

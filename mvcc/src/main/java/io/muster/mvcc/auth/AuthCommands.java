@@ -35,12 +35,14 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Applies one auth command. The limits are part of the log's meaning: changing one needs a cluster version.
 ///
 /// @param rows must be dropped after a failure
-record AuthCommands(AuthState before, AuthRows rows) {
+/// @param isOfEtcd whether the command is from etcd's log, and must have the effect that it had there
+record AuthCommands(AuthState before, AuthRows rows, boolean isOfEtcd) {
     static final int TOKENS_MAX = 20_000;
     static final int NAME_BYTES_MAX = 1024;
     static final long BYTES_MAX = 32 << 20;
@@ -105,7 +107,7 @@ record AuthCommands(AuthState before, AuthRows rows) {
         if (request.getName().isEmpty()) {
             return V3Error.USER_EMPTY.result();
         }
-        if (request.getNameBytes().size() > NAME_BYTES_MAX) {
+        if (isTooLong(request.getName())) {
             return NAME_TOO_LONG.result();
         }
         if (before.user(request.getName()) != null) {
@@ -190,7 +192,7 @@ record AuthCommands(AuthState before, AuthRows rows) {
         if (name.isEmpty()) {
             return V3Error.ROLE_EMPTY.result();
         }
-        if (ByteString.copyFromUtf8(name).size() > NAME_BYTES_MAX) {
+        if (isTooLong(name)) {
             return NAME_TOO_LONG.result();
         }
         if (before.role(name) != null) {
@@ -218,13 +220,17 @@ record AuthCommands(AuthState before, AuthRows rows) {
         Permission granted = request.getPerm();
         return role(request.getName()).flatMap(role -> {
             List<Permission> permissions = new ArrayList<>(role.getPermissionsList());
-            int index = indexOf(role, granted.getKey(), granted.getRangeEnd());
-            if (index < 0) {
-                permissions.add(granted);
-                permissions.sort(Comparator.comparing(Permission::getKey, KeyRange.ORDER));
-            } else {
-                permissions.set(index, granted);
-            }
+            Predicate<Permission> isSame = hasRange(granted.getKey(), granted.getRangeEnd());
+            // etcd looks only at the first permission with this key, so its roles can have a range more than once.
+            List<Permission> replaced = permissions.stream()
+                    .filter(old -> old.getKey().equals(granted.getKey()))
+                    .limit(isOfEtcd ? 1 : Long.MAX_VALUE)
+                    .filter(isSame)
+                    .toList();
+            int index = replaced.isEmpty() ? permissions.size() : permissions.indexOf(replaced.getFirst());
+            replaced.forEach(permissions::remove);
+            permissions.add(index, granted);
+            permissions.sort(Comparator.comparing(Permission::getKey, KeyRange.ORDER));
             rows.put(role.toBuilder()
                     .clearPermissions()
                     .addAllPermissions(permissions)
@@ -235,23 +241,21 @@ record AuthCommands(AuthState before, AuthRows rows) {
 
     private Result<Message> revokePermission(AuthRoleRevokePermissionRequest request) {
         return role(request.getRole()).flatMap(role -> {
-            int index = indexOf(role, request.getKey(), request.getRangeEnd());
-            if (index < 0) {
+            List<Permission> permissions = new ArrayList<>(role.getPermissionsList());
+            if (!permissions.removeIf(hasRange(request.getKey(), request.getRangeEnd()))) {
                 return V3Error.PERMISSION_NOT_GRANTED.result();
             }
-            rows.put(role.toBuilder().removePermissions(index).build());
+            rows.put(role.toBuilder()
+                    .clearPermissions()
+                    .addAllPermissions(permissions)
+                    .build());
             return changed(AuthRoleRevokePermissionResponse.getDefaultInstance());
         });
     }
 
-    private static int indexOf(StoredRole role, ByteString key, ByteString rangeEnd) {
-        for (int i = 0; i < role.getPermissionsCount(); i++) {
-            Permission permission = role.getPermissions(i);
-            if (permission.getKey().equals(key) && permission.getRangeEnd().equals(rangeEnd)) {
-                return i;
-            }
-        }
-        return -1;
+    private static Predicate<Permission> hasRange(ByteString key, ByteString rangeEnd) {
+        return permission ->
+                permission.getKey().equals(key) && permission.getRangeEnd().equals(rangeEnd);
     }
 
     // Drops the expired tokens, and at the limit the one that has been idle longest.
@@ -270,7 +274,7 @@ record AuthCommands(AuthState before, AuthRows rows) {
 
     private Result<Message> changed(Message response) {
         // A new password must always fit, although its revision may take a few bytes more.
-        if (rows.state().bytes > Math.max(BYTES_MAX, before.bytes + Long.BYTES)) {
+        if (!isOfEtcd && rows.state().bytes > Math.max(BYTES_MAX, before.bytes + Long.BYTES)) {
             return FULL.result();
         }
         rows.put(StoredAuth.newBuilder()
@@ -278,6 +282,10 @@ record AuthCommands(AuthState before, AuthRows rows) {
                 .setRevision(before.revision() + 1)
                 .build());
         return Result.of(response);
+    }
+
+    private boolean isTooLong(String name) {
+        return !isOfEtcd && ByteString.copyFromUtf8(name).size() > NAME_BYTES_MAX;
     }
 
     private boolean isProtected(String name) {

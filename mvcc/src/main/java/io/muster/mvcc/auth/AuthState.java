@@ -2,7 +2,6 @@ package io.muster.mvcc.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.muster.grpc.log.AuthCommand;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.StoredAuth;
 import io.muster.grpc.log.StoredRole;
@@ -178,9 +177,9 @@ public final class AuthState {
     }
 
     /// Applies a command that passed [#check].
-    public Change apply(AuthCommand command, Overlay tables) {
+    public Change apply(V3Command command, Overlay tables) {
         AuthRows rows = new AuthRows(this, tables);
-        Result<Message> result = new AuthCommands(this, rows).apply(command);
+        Result<Message> result = new AuthCommands(this, rows, command.getEtcdVersion() > 0).apply(command.getAuth());
         return new Change(result instanceof Result.Ok ? rows.state() : this, result);
     }
 
