@@ -95,21 +95,35 @@ record DbHead(Path file, long index, int version, ClusterMembers members, boolea
 
     private static ClusterMembers members(BoltFile db) throws IOException {
         List<MemberInfo> present = new ArrayList<>();
+        JsonNode group = SystemJson.parse(
+                db.find(BoltNames.META, "confState", ByteString::toStringUtf8).orElse(""));
         db.forEach(BoltNames.MEMBERS, item -> {
+            long id = SystemKeys.id(item.key().toStringUtf8());
             JsonNode member = SystemJson.parse(item.value().toStringUtf8());
             present.add(new MemberInfo(
-                    SystemKeys.id(item.key().toStringUtf8()),
+                    id,
                     // As in the v2 store, a member has a name once it has published itself.
                     member.has("clientURLs") ? member.path("name").asText("") : "",
                     SystemJson.texts(member.path("peerURLs")),
                     SystemJson.texts(member.path("clientURLs")),
-                    member.path("isLearner").asBoolean()));
+                    isLearner(id, member, group)));
         });
         List<Long> removed = new ArrayList<>();
         db.forEach(
                 BoltNames.MEMBERS_REMOVED,
                 item -> removed.add(SystemKeys.id(item.key().toStringUtf8())));
         return ClusterMembers.of(present, removed);
+    }
+
+    // Raft's configuration decides: many etcd releases clear the member's flag when its peer URLs are updated, or
+    // leave it set after a promotion. After a restore, the configuration may be that of the old cluster.
+    private static boolean isLearner(long id, JsonNode member, JsonNode group) {
+        return contains(group.path("learners"), id)
+                || (member.path("isLearner").asBoolean() && !contains(group.path("voters"), id));
+    }
+
+    private static boolean contains(JsonNode ids, long id) {
+        return ids.valueStream().anyMatch(each -> each.longValue() == id);
     }
 
     private static long number(ByteString bytes) throws InvalidProtocolBufferException {

@@ -15,6 +15,7 @@ import io.muster.grpc.v3.AuthUserAddRequest;
 import io.muster.grpc.v3.HashKVResponse;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.OldData;
+import io.muster.keyspace.server.bolt.TextBuckets;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.DataSettings;
 import io.muster.keyspace.server.log.Retention;
@@ -29,7 +30,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -170,6 +173,21 @@ class V3ImportTest {
                 List.of("http://elsewhere:2380"),
                 DataDir.inspect(data).orElseThrow().members().getFirst().peerUrls());
         assertEquals(306, EtcdOrigin.saved(data).orElseThrow().version());
+    }
+
+    @Test
+    void theRaftConfigurationOfEtcd36DecidesWhoIsALearner() throws IOException {
+        String voter = "{\"peerURLs\":[\"http://m:2380\"]}";
+        String learner = "{\"peerURLs\":[\"http://m:2380\"],\"isLearner\":true}";
+        String group = "{\"voters\":[1],\"learners\":[18446744073709551615]}";
+        Files.write(
+                db,
+                TextBuckets.file(Map.of(
+                        "meta", Map.of("storageVersion", "3.6.0", "confState", group),
+                        "members", Map.of("1", learner, "2", voter, "3", learner, "ffffffffffffffff", voter))));
+        assertEquals(
+                Set.of(3L, -1L),
+                Set.copyOf(DbHead.read(EtcdDirectory.list(data, null)).members().learners()));
     }
 
     @Test
