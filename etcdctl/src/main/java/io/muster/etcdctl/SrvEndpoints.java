@@ -6,6 +6,7 @@ import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.server.bootstrap.SrvRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import javax.naming.NamingException;
 
 /// The client endpoints from a domain's SRV records: `_etcd-client-ssl._tcp` for https and `_etcd-client._tcp`
@@ -23,7 +24,7 @@ final class SrvEndpoints {
     /// Looks up the records of one of several clusters in a domain.
     ///
     /// @param name the suffix of the service name; empty for none
-    /// @param insecure whether to include endpoints without TLS
+    /// @param insecure whether to include endpoints without TLS, and outside the domain
     static List<Endpoint> of(String domain, String name, boolean insecure) throws CommandFailure {
         String suffix = (name.isEmpty() ? "" : "-" + name) + "._tcp";
         List<Endpoint> endpoints = new ArrayList<>();
@@ -37,7 +38,26 @@ final class SrvEndpoints {
                     ExitCode.BAD_ARGUMENTS,
                     "dns lookup errors: " + String.join(" and ", faults) + "; name the members with --endpoints");
         }
+        if (!insecure) {
+            requireWithin(domain, endpoints);
+        }
         return endpoints;
+    }
+
+    /// Refuses targets outside the domain, whose own certificates would let a forged record pass.
+    static void requireWithin(String domain, List<Endpoint> endpoints) throws CommandFailure {
+        for (Endpoint endpoint : endpoints) {
+            if (!dotted(endpoint.host()).endsWith(dotted(domain))) {
+                throw CommandFailure.error(
+                        ExitCode.BAD_ARGUMENTS,
+                        "the SRV target " + endpoint.host() + " is outside the domain " + domain
+                                + ", which --insecure-discovery=false does not allow; name the members with --endpoints");
+            }
+        }
+    }
+
+    private static String dotted(String name) {
+        return "." + name.toLowerCase(Locale.ROOT) + (name.endsWith(".") ? "" : ".");
     }
 
     private static void lookUp(

@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.Endpoint;
@@ -42,5 +43,17 @@ class SrvEndpointsTest {
                         + " _etcd-client._tcp.example.com: no such host; name the members with --endpoints",
                 String.valueOf(assertThrows(CommandFailure.class, () -> SrvEndpoints.of("example.com"))
                         .getMessage()));
+    }
+
+    @Test
+    void secureDiscoveryAcceptsOnlyTargetsWithinTheDomain() throws CommandFailure {
+        SrvEndpoints.requireWithin(
+                "Example.test.",
+                List.of(Endpoint.parse("https://m1.example.test:2379"), Endpoint.parse("https://example.test:2379")));
+        CommandFailure refused = assertThrows(
+                CommandFailure.class,
+                () -> SrvEndpoints.requireWithin(
+                        "example.test", List.of(Endpoint.parse("https://notexample.test:2379"))));
+        assertTrue(String.valueOf(refused.getMessage()).contains("notexample.test is outside"));
     }
 }

@@ -28,7 +28,7 @@ public final class V3Options {
             .withLetter("d");
     private static final Flag SRV_NAME = Flag.text("discovery-srv-name", "suffix of the SRV service name");
     private static final Flag INSECURE_DISCOVERY = Flag.toggle(
-                    "insecure-discovery", "if false, SRV records without TLS are skipped")
+                    "insecure-discovery", "if false, SRV targets must use TLS and lie within the domain")
             .withDefault("true");
     private static final Flag USER = Flag.text("user", "user[:password]; prompts for the password if omitted");
     private static final Flag PASSWORD = Flag.text("password", "password; --user is then only the name");
