@@ -287,7 +287,7 @@ final class MemberParts {
         state.tick();
         keyspace.tick();
         v3.tick();
-        versionGuard.update();
+        versionGuard.tick();
         versions.tick(state.v3Mark().isInUse());
         publisher.tick();
         clockSetter.tick();

@@ -83,7 +83,7 @@ final class ReplicatedState implements Replica {
         EntrySplitter.Split split = entries.apply(raftIndex, new Entry(batch.time(), commands));
         recordDigest(raftIndex);
         if (versions != null) {
-            versions.update();
+            versions.save();
         }
         if (commands.stream().anyMatch(Command.SetClock.class::isInstance)) {
             clock.set(store.logTime());

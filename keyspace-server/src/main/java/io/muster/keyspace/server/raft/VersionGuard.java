@@ -23,7 +23,7 @@ public final class VersionGuard implements MeterBinder {
     private final Store store;
     private final Storage storage;
     private final MicroRaftEngine engine;
-    private int seen = ClusterRecord.FIRST_VERSION;
+    private int saved = ClusterRecord.FIRST_VERSION;
 
     VersionGuard(int supported, Store store, Storage storage, MicroRaftEngine engine) {
         this.supported = supported;
@@ -52,17 +52,23 @@ public final class VersionGuard implements MeterBinder {
         });
     }
 
-    /// Call on the engine's thread, before the clients of an entry get their responses, and often for snapshots.
-    void update() {
+    /// Saves a raised version. Call on the engine's thread, before the clients of an entry get their responses.
+    void save() {
         int version = store.cluster().version();
-        if (version > seen) {
-            seen = version;
+        if (version > saved) {
+            saved = version;
             if (version > storage.identity().clusterVersion()) {
                 engine.watchdog().excuse(() -> storage.requireVersion(version));
                 LOG.info("cluster version raised to {}; releases that do not support it cannot use this data", version);
             }
-            objection(version, supported).ifPresent(reason -> engine.halt(new UnusableDataDir(reason)));
         }
+    }
+
+    /// Call often, on the engine's thread.
+    void tick() {
+        // A snapshot may have raised it.
+        save();
+        objection(saved, supported).ifPresent(reason -> engine.halt(new UnusableDataDir(reason)));
     }
 
     @Override
