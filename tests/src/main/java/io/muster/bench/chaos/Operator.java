@@ -25,7 +25,7 @@ record Operator(ChaosCluster cluster) {
         Path file = cluster.directory().resolve(name);
         long begun = System.nanoTime();
         from.awaitIndex(0);
-        etcdctl(3, "--endpoints", from.client().base(), "snapshot", "save", file.toString());
+        etcdctl(3, "--dial-timeout=60s", "--endpoints", from.client().base(), "snapshot", "save", file.toString());
         Backup backup = new Backup(file, new Inheritance(begun, System.nanoTime()));
         from.awaitIndex(from.awaitIndex(0) + WRITES_AFTER_BACKUP);
         return backup;
