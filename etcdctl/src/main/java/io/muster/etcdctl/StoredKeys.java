@@ -30,9 +30,7 @@ record StoredKeys(Path dataDir, Backup backup) {
                                 .toList()));
         omitted().ifPresent(line -> text.append(line + "\n"));
         backup.v3Warning().ifPresent(warning -> text.append("Warning: " + warning + ".\n"));
-        backup.origin()
-                .flatMap(etcd -> etcd.v3LoginWarning(image.access()))
-                .ifPresent(warning -> text.append("Warning: " + warning + ".\n"));
+        backup.v3LoginWarning().ifPresent(warning -> text.append("Warning: " + warning + ".\n"));
         backup.closedBecause()
                 .ifPresent(reason -> text.append("The v2 API needs --enable-v2=true, because " + reason + ".\n"));
         return text.append("etcd --data-dir " + dataDir + " continues with ")

@@ -134,6 +134,11 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         return origin.filter(EtcdOrigin::complete).map(EtcdOrigin::v3).filter(text -> !text.isEmpty());
     }
 
+    /// See [EtcdOrigin#v3LoginWarning].
+    public Optional<String> v3LoginWarning() {
+        return origin.flatMap(etcd -> etcd.v3LoginWarning(image.access()));
+    }
+
     /// The keys that make sense in another cluster, which has its own machines and settings.
     public Tree.Directory keys() {
         return image.root().without(MACHINES).without(MachineConfig.KEY);
