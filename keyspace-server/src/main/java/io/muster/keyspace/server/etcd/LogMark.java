@@ -27,13 +27,23 @@ final class LogMark {
         boolean same = lines.length > 1
                 && lines[0].equals("log=" + last.getFileName())
                 && lines[1].matches("end=\\d{1,18}")
-                && saved.equals(of(new WalReader.End(last, Long.parseLong(lines[1].substring(4)))));
+                && endsAt(new WalReader.End(last, Long.parseLong(lines[1].substring(4))), saved);
         if (!same) {
             throw new UnusableDataDir("the other etcd has written to " + dataDir
                     + " since it was taken over, and the data"
                     + " of this server in " + dataDir.resolve("muster") + " lacks that; move that folder away to take"
                     + " over the present state, without what was written here");
         }
+    }
+
+    // After etcd's `snapshot restore`, a shorter log has the same name, and also nothing at that offset.
+    private static boolean endsAt(WalReader.End end, String saved) throws IOException {
+        if (Files.size(end.file()) < end.offset() || !saved.equals(of(end))) {
+            return false;
+        }
+        // A record may end with zeros too, but only then is it worth reading the file.
+        String before = next(new WalReader.End(end.file(), Math.max(0, end.offset() - LENGTH)));
+        return !before.matches("0+") || WalReader.hasRecordsUpTo(end);
     }
 
     private static String next(WalReader.End end) throws IOException {

@@ -79,6 +79,30 @@ final class WalReader {
         return Objects.requireNonNull(end, "nothing was read");
     }
 
+    /// Whether a record ends there, judging by the lengths alone.
+    static boolean hasRecordsUpTo(End end) throws IOException {
+        long at = 0;
+        try (DataInputStream in =
+                new DataInputStream(new BufferedInputStream(Files.newInputStream(end.file()), 1 << 16))) {
+            while (at < end.offset()) {
+                long field = Long.reverseBytes(in.readLong());
+                if (field == 0) {
+                    return false;
+                }
+                long length = (field & LENGTH) + padding(field);
+                in.skipNBytes(length);
+                at += HEAD + length;
+            }
+        } catch (EOFException e) {
+            return false;
+        }
+        return at == end.offset();
+    }
+
+    private static int padding(long field) {
+        return field < 0 ? (int) (field >>> 56) & 7 : 0;
+    }
+
     private long read(Path file, long from, Tail tail) throws IOException {
         long size = Files.size(file);
         long at = from;
@@ -90,7 +114,7 @@ final class WalReader {
                     return at; // etcd 3 lays files down as zeros
                 }
                 long length = field & LENGTH;
-                int padding = field < 0 ? (int) (field >>> 56) & 7 : 0;
+                int padding = padding(field);
                 if (length > Integer.MAX_VALUE - HEAD) {
                     if (tail == Tail.GROWING) {
                         return at;

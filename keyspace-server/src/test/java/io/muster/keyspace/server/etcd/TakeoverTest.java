@@ -23,6 +23,7 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +106,32 @@ class TakeoverTest {
         bytes[Integer.parseInt(origin.replaceAll("(?s).*end=(\\d+).*", "$1"))] = 1;
         Files.write(log, bytes);
         assertRefused("has written to " + old + " since it was taken over");
+    }
+
+    @Test
+    void aShorterLogOfTheSameNameIsNotTheOneThatWasTakenOver() throws IOException {
+        Path log = old.resolve(LOG);
+        byte[] whole = Files.readAllBytes(log);
+        new LogWriter(false).begin(7, 8).save(root.resolve("restored.wal"));
+        byte[] restored = Files.readAllBytes(root.resolve("restored.wal"));
+        Files.write(log, Arrays.copyOf(whole, whole.length + 4096));
+        prepare(old, null, false);
+
+        Files.write(log, Arrays.copyOf(restored, whole.length + 4096));
+        assertRefused("has written to " + old + " since it was taken over");
+    }
+
+    @Test
+    void theMarkOfALogSurvivesZerosInItsLastRecordButNoTruncation() throws IOException {
+        Path log = root.resolve("zeros.wal");
+        byte[] record = new byte[8 + 64];
+        record[0] = 64;
+        Files.write(log, record);
+        String mark = LogMark.of(new WalReader.End(log, record.length));
+        LogMark.check(old, mark, log);
+
+        Files.write(log, Arrays.copyOf(record, 8));
+        assertThrows(UnusableDataDir.class, () -> LogMark.check(old, mark, log));
     }
 
     @Test
