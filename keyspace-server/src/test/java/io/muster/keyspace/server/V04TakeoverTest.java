@@ -27,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,8 @@ class V04TakeoverTest {
         Place m1 = places.getFirst();
         V04Files files = join(m1).set(0, "/a", "1").post("/queue", "job").set(0, "/_hidden", "h");
         files.write(m1.dataDir(), 1);
+        // After a crash, a file may have its length without its content.
+        Files.write(m1.dataDir().resolve("log"), new byte[100], StandardOpenOption.APPEND);
         byte[] log = Files.readAllBytes(m1.dataDir().resolve("log"));
 
         run(m1);

@@ -53,7 +53,7 @@ public final class V04Takeover {
             Optional<V04Directory> found = V04Directory.find(dataDir);
             // The old files may have been removed since.
             if (found.isPresent() && Files.exists(found.get().log())) {
-                LogMark.check(dataDir, origin.get(), found.get().log());
+                var _ = LogMark.checkBytes(dataDir, origin.get(), found.get().log());
             }
             return false;
         } catch (IOException e) {
