@@ -14,6 +14,7 @@ import io.muster.keyspace.server.v3.port.V3Port;
 import io.muster.keyspace.server.web.Cors;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
+import io.muster.keyspace.server.web.RouteHandler;
 import io.muster.keyspace.server.web.Routes;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -45,7 +46,7 @@ public final class ClientApi implements AutoCloseable {
     private final V3Port v3;
     private final Javalin javalin;
     private @Nullable Console console;
-    private @Nullable V3Console v3Console;
+    private @Nullable RouteHandler v3Console;
 
     private ClientApi(
             List<HttpServerSetup.Listener> sockets,
@@ -188,7 +189,7 @@ public final class ClientApi implements AutoCloseable {
         }
     }
 
-    private synchronized V3Console v3Console() {
+    private synchronized RouteHandler v3Console() {
         if (v3Console == null) {
             v3Console = new V3Console(member, v3, usage, new Cors(settings.corsOrigins()), settings.v2());
         }

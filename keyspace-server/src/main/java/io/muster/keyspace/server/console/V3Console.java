@@ -17,6 +17,7 @@ import io.muster.keyspace.server.web.FormBody;
 import io.muster.keyspace.server.web.PlainText;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.keyspace.server.web.RouteHandler;
 import io.muster.mvcc.api.Result;
 import java.time.Duration;
 import java.util.Map;
@@ -27,7 +28,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 
 /// Serves the pages of v3 keys. A session holds the token that the v3 API has issued, and lasts no longer than it.
-public final class V3Console {
+public final class V3Console implements RouteHandler {
     private static final Duration SCAN_TIME = Duration.ofSeconds(10);
 
     // Short enough for a response header.
@@ -63,7 +64,8 @@ public final class V3Console {
     }
 
     /// Responds to a request for one of the [V3ConsoleRoutes], and blocks until then.
-    void serve(Exchange exchange) {
+    @Override
+    public void serve(Exchange exchange) {
         Login login = sessions.use(exchange.request()).flatMap(sessions::peek).orElse(Login.NONE);
         EndPoint endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 
 /// The routes of the console's v3 pages, which exist only for browsers. Adding them loads no protobuf class.
 ///
-/// @param console called for each request, on a thread that may wait
-public record V3ConsoleRoutes(Supplier<V3Console> console) implements RouteHandler {
+/// @param console gives the [V3Console] for each request, on a thread that may wait. Naming that type here would put
+///     it into the CDS archive, and with it the protobuf classes that it needs.
+public record V3ConsoleRoutes(Supplier<RouteHandler> console) implements RouteHandler {
     /// The list of keys. All other v3 pages are below it.
     public static final String PREFIX = "/kv";
 
