@@ -14,6 +14,8 @@ case " $* " in
     join "$home"/lib/*.jar
     class_path=$few$class_path
     add_v3
+    # Only the optimizing compiler uses the CPU's instructions for SHA-256, which checks whole snapshots.
+    jvm_options="$jvm_options -XX:TieredStopAtLevel=4"
     ;;
 esac
 

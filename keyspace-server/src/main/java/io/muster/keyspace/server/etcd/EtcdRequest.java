@@ -132,10 +132,22 @@ record EtcdRequest(
         private long time;
         private boolean refresh;
 
-        /// Whether the bytes are a v2 request alone. In an envelope, most fields have another type.
+        /// Whether the bytes are a v2 request alone.
         boolean isRequest(ByteString data) throws IOException {
+            if (!hasRequestFields(data)) {
+                return false;
+            }
             CodedInputStream in = data.newCodedInput();
             in.enableAliasing(true);
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                take(WireFormat.getTagFieldNumber(tag), in);
+            }
+            return path != null && !method.isEmpty();
+        }
+
+        // An envelope may show only in its last field, and decoding the binary ones before it as text is slow.
+        private static boolean hasRequestFields(ByteString data) throws IOException {
+            CodedInputStream in = data.newCodedInput();
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
                 int field = WireFormat.getTagFieldNumber(tag);
                 boolean isText = field == 2 || field == 3 || field == 4 || field == 6;
@@ -143,9 +155,9 @@ record EtcdRequest(
                 if (field > 17 || WireFormat.getTagWireType(tag) != type) {
                     return false;
                 }
-                take(field, in);
+                in.skipField(tag);
             }
-            return path != null && !method.isEmpty();
+            return true;
         }
 
         private void take(int field, CodedInputStream in) throws IOException {

@@ -132,7 +132,7 @@ record EtcdState(EtcdLog log, WalReader reader, Replay replay) {
         void apply(EtcdEntry entry) throws IOException {
             replay.apply(entry);
             count++;
-            if ((count & 0xFFF) == 0 && System.nanoTime() - last > PROGRESS_NANOS) {
+            if (System.nanoTime() - last > PROGRESS_NANOS) {
                 last = System.nanoTime();
                 LOG.info("reading the log of another etcd: {} entries so far, up to {}", count, entry.index());
             }
