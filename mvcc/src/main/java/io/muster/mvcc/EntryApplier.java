@@ -34,16 +34,17 @@ final class EntryApplier {
     private final boolean v2Auth;
     private final EntryResponses responses = new EntryResponses();
     private final List<Revision> revisions = new ArrayList<>();
-    private long freeEventBytes = MAX_EVENT_BYTES;
+    private long freeEventBytes;
     private Totals totals;
     private long leaseBytes;
     private Alarms alarms;
     private AuthState auth;
 
-    EntryApplier(StoredState state, EntryChanges changes, Instant time, boolean v2Auth) {
+    EntryApplier(StoredState state, EntryChanges changes, Instant time, boolean v2Auth, boolean withEvents) {
         this.changes = changes;
         this.time = time;
         this.v2Auth = v2Auth;
+        this.freeEventBytes = withEvents ? MAX_EVENT_BYTES : 0;
         this.totals = state.totals();
         this.leaseBytes = state.leaseBytes();
         this.alarms = state.alarms();

@@ -1,9 +1,14 @@
 package io.muster.mvcc;
 
 import com.google.protobuf.Message;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
+import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.kv.Purger;
 import io.muster.mvcc.kv.RangeCounts;
 import java.time.Instant;
@@ -24,6 +29,10 @@ public final class MvccStore {
     private final Purger purger;
     private final RangeCounts counts = new RangeCounts();
     private StoredState stored;
+
+    /// The number of the write that completed `stored`.
+    private long storedWrite;
+
     private volatile MvccState state;
 
     /// What readers see while the backend may be ahead of `stored`.
@@ -45,6 +54,7 @@ public final class MvccStore {
         undo.rollBack(0);
         this.purger = new Purger(backend);
         this.stored = StoredState.load(backend);
+        this.storedWrite = tables.writes();
         this.state = stored.summary();
     }
 
@@ -55,18 +65,20 @@ public final class MvccStore {
 
     /// Applies a log entry of a cluster without v2 auth.
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands) {
-        return apply(raftIndex, time, commands, false);
+        return apply(raftIndex, time, commands, false, true);
     }
 
     /// Applies the commands of a log entry, and writes their changes and the index together.
     ///
     /// @param time the entry's timestamp
     /// @param v2Auth whether v2 auth is enabled at this entry. Without v3 auth, only root is then served.
-    public Applied apply(long raftIndex, Instant time, List<V3Command> commands, boolean v2Auth) {
+    /// @param withEvents whether anybody wants [Applied#revisions], which need the previous values
+    public Applied apply(long raftIndex, Instant time, List<V3Command> commands, boolean v2Auth, boolean withEvents) {
         StoredState after = beginEntry();
         try {
             undo.rollBack(0);
-            var entry = new EntryApplier(after, new EntryChanges(tables, undo, maxUnwrittenBytes), time, v2Auth);
+            var entry = new EntryApplier(
+                    after, new EntryChanges(tables, undo, maxUnwrittenBytes), time, v2Auth, withEvents);
             List<Result<Message>> results = new ArrayList<>(commands.size());
             for (V3Command command : commands) {
                 results.add(entry.apply(command));
@@ -113,7 +125,26 @@ public final class MvccStore {
 
     /// The state after the last applied entry. Close it soon.
     public synchronized MvccView view() {
-        return beforeEntry == null ? new StoreView(backend.view(), stored, counts) : beforeEntry.share();
+        return beforeEntry == null ? newView() : beforeEntry.share();
+    }
+
+    /// Answers a range as a [#view] would, but without I/O; null if that is not possible. The result has at most one
+    /// small key.
+    public @Nullable Result<RangeResponse> cachedRange(RangeRequest request, Identity identity) {
+        if (!request.getRangeEnd().isEmpty()) {
+            return null;
+        }
+        StoredState current;
+        TableReader cache;
+        synchronized (this) {
+            current = stored;
+            cache = tables.over(NoDisk.INSTANCE, storedWrite);
+        }
+        try {
+            return StoreView.range(current, cache, request, identity, ResponseMemory.UNLIMITED, counts);
+        } catch (NoDisk.Needed _) {
+            return null;
+        }
     }
 
     /// The numbers, alarms and users after the last applied entry, without I/O.
@@ -121,15 +152,21 @@ public final class MvccStore {
         return state;
     }
 
+    private synchronized StoreView newView() {
+        Backend.View snapshot = backend.view();
+        return new StoreView(snapshot, tables.over(snapshot, storedWrite), stored, counts);
+    }
+
     private synchronized StoredState beginEntry() {
         if (beforeEntry == null) {
-            beforeEntry = new StoreView(backend.view(), stored, counts);
+            beforeEntry = newView();
         }
         return stored;
     }
 
     private synchronized void endEntry(StoredState after) {
         stored = after;
+        storedWrite = tables.writes();
         state = after.summary();
         if (beforeEntry != null) {
             beforeEntry.close();

@@ -5,21 +5,26 @@ import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/// The backend as the applying thread uses it, with a cache of the rows of `LATEST` that it used last. Every put needs
+/// The backend as the applying thread uses it, with a cache of recent rows of `LATEST` and `VALUES`. Every put needs
 /// the key's previous version.
+///
+/// Readers share the cache. It holds only current rows, each stamped with the number of a write after which it was
+/// current already, so a row is also valid for the state after any later write.
 final class RecentKeys implements TableReader {
-    private static final int MAX_KEYS = 16_384;
-    private static final int MAX_KEY_BYTES = 256;
-    private static final byte[] ABSENT = {};
+    private static final long MAX_BYTES =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
+    private static final int USUAL_KEY_ROW_BYTES = 64;
+    private static final int USUAL_VALUE_ROW_BYTES = 192;
 
     private final Backend backend;
-    private final SequencedMap<String, byte[]> rows = new LinkedHashMap<>(16, 0.75f, true);
+
+    // Guarded by this.
+    private final RowCache keys = new RowCache(MAX_BYTES / 4, USUAL_KEY_ROW_BYTES);
+    private final RowCache values = new RowCache(MAX_BYTES / 4 * 3, USUAL_VALUE_ROW_BYTES);
+    private long writes;
 
     RecentKeys(Backend backend) {
         this.backend = backend;
@@ -27,15 +32,7 @@ final class RecentKeys implements TableReader {
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
-        if (!isCached(table, key)) {
-            return backend.get(table, key);
-        }
-        byte[] row = rows.get(name(key));
-        if (row == null) {
-            row = backend.get(table, key);
-            remember(key, row);
-        }
-        return row == null || row.length == 0 ? null : row;
+        return get(backend, writes(), table, key);
     }
 
     @Override
@@ -45,25 +42,64 @@ final class RecentKeys implements TableReader {
 
     void write(List<Mutation> mutations) {
         backend.write(mutations);
-        for (Mutation mutation : mutations) {
-            if (isCached(mutation.table(), mutation.key())) {
-                remember(mutation.key(), mutation.value());
+        synchronized (this) {
+            writes++;
+            for (Mutation mutation : mutations) {
+                remember(writes, mutation.table(), mutation.key(), mutation.value());
             }
         }
     }
 
-    private void remember(byte[] key, byte @Nullable [] row) {
-        rows.put(name(key), row == null ? ABSENT : row);
-        if (rows.size() > MAX_KEYS) {
-            rows.pollFirstEntry();
+    /// The number of writes so far.
+    synchronized long writes() {
+        return writes;
+    }
+
+    /// Puts the cache in front of a reader. For any thread.
+    ///
+    /// @param source has the state after write number `write`
+    TableReader over(TableReader source, long write) {
+        return new TableReader() {
+            @Override
+            public byte @Nullable [] get(Table table, byte[] key) {
+                return RecentKeys.this.get(source, write, table, key);
+            }
+
+            @Override
+            public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+                return source.scan(table, from, to);
+            }
+        };
+    }
+
+    private byte @Nullable [] get(TableReader source, long write, Table table, byte[] key) {
+        RowCache.Row cached = cached(write, table, key);
+        if (cached != null) {
+            return cached.value();
+        }
+        byte[] row = source.get(table, key);
+        remember(write, table, key, row);
+        return row;
+    }
+
+    private synchronized RowCache.@Nullable Row cached(long write, Table table, byte[] key) {
+        RowCache cache = cache(table);
+        return cache == null ? null : cache.get(key, write);
+    }
+
+    private synchronized void remember(long write, Table table, byte[] key, byte @Nullable [] row) {
+        RowCache cache = cache(table);
+        if (cache != null && write == writes) {
+            cache.put(key, row, write);
         }
     }
 
-    private static boolean isCached(Table table, byte[] key) {
-        return table == Table.LATEST && key.length <= MAX_KEY_BYTES;
-    }
-
-    private static String name(byte[] key) {
-        return new String(key, StandardCharsets.ISO_8859_1);
+    // The purger bypasses the cache, but deletes only values that no read asks for.
+    private @Nullable RowCache cache(Table table) {
+        return switch (table) {
+            case LATEST -> keys;
+            case VALUES -> values;
+            default -> null;
+        };
     }
 }

@@ -15,6 +15,7 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.kv.History;
 import io.muster.mvcc.kv.KeptChange;
 import io.muster.mvcc.kv.Keys;
@@ -31,18 +32,22 @@ import org.jspecify.annotations.Nullable;
 /// Reads a snapshot of the backend, which is closed with the last view that shares it.
 final class StoreView implements MvccView, Backend.View {
     private final Backend.View snapshot;
+    private final TableReader cached;
     private final AtomicInteger sharers;
     private final StoredState stored;
     private final RangeCounts counts;
     private final Keys keys;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    StoreView(Backend.View snapshot, StoredState stored, RangeCounts counts) {
-        this(snapshot, new AtomicInteger(1), stored, counts);
+    /// @param cached the snapshot behind the cache. It is for single keys only: scans and hashes would displace them.
+    StoreView(Backend.View snapshot, TableReader cached, StoredState stored, RangeCounts counts) {
+        this(snapshot, cached, new AtomicInteger(1), stored, counts);
     }
 
-    private StoreView(Backend.View snapshot, AtomicInteger sharers, StoredState stored, RangeCounts counts) {
+    private StoreView(
+            Backend.View snapshot, TableReader cached, AtomicInteger sharers, StoredState stored, RangeCounts counts) {
         this.snapshot = snapshot;
+        this.cached = cached;
         this.sharers = sharers;
         this.stored = stored;
         this.counts = counts;
@@ -52,7 +57,7 @@ final class StoreView implements MvccView, Backend.View {
     /// Another view of the same state. This one must be open.
     StoreView share() {
         sharers.incrementAndGet();
-        return new StoreView(snapshot, sharers, stored, counts);
+        return new StoreView(snapshot, cached, sharers, stored, counts);
     }
 
     @Override
@@ -77,8 +82,20 @@ final class StoreView implements MvccView, Backend.View {
 
     @Override
     public Result<RangeResponse> range(RangeRequest request, Identity identity, ResponseMemory memory) {
+        return range(stored, request.getRangeEnd().isEmpty() ? cached : snapshot, request, identity, memory, counts);
+    }
+
+    static Result<RangeResponse> range(
+            StoredState stored,
+            TableReader tables,
+            RangeRequest request,
+            Identity identity,
+            ResponseMemory memory,
+            RangeCounts counts) {
         V3Error denied = stored.auth().checkRead(identity, KeyRange.of(request.getKey(), request.getRangeEnd()));
-        return denied == null ? RangeQuery.run(keys, request, memory, counts) : denied.result();
+        return denied == null
+                ? RangeQuery.run(new Keys(tables, stored.totals()), request, memory, counts)
+                : denied.result();
     }
 
     @Override

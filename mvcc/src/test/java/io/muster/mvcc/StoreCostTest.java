@@ -18,6 +18,7 @@ import io.muster.grpc.v3.RangeRequest.SortTarget;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.V3Error;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -38,7 +39,19 @@ class StoreCostTest {
         driver.apply(put("old", "2"), put("new", "1"), put("new", "2"));
         assertEquals(0, backend.scans);
         assertEquals(1, backend.writes);
-        assertEquals(2, backend.gets, "the new key, and the old value for watchers");
+        assertEquals(1, backend.gets, "the new key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void previousValuesAreReadOnlyForEvents(boolean withEvents) {
+        driver.apply(put("old", "1"));
+        var restarted = new MvccStore(backend);
+        backend.reset();
+        var commands = List.of(KvRequests.command(put("old", "2")).build());
+        Applied applied = restarted.apply(restarted.appliedIndex() + 1, Instant.EPOCH, commands, false, withEvents);
+        assertEquals(withEvents ? 1 : 0, applied.revisions().size());
+        assertEquals(withEvents ? 2 : 1, backend.gets);
     }
 
     @Test
@@ -48,7 +61,7 @@ class StoreCostTest {
         assertEquals(List.of("a"), driver.keys(range("a", "")));
         assertEquals(List.of(), driver.keys(range("b", "")));
         assertEquals(0, backend.scans);
-        assertEquals(3, backend.gets);
+        assertEquals(1, backend.gets, "the key that is not cached");
     }
 
     @ParameterizedTest

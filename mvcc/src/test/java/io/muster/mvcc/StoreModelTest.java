@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,6 +70,37 @@ class StoreModelTest {
         steady.purge();
         assertBelow(600, steadyBackend.diskBytes());
         assertBelow(400, steady.store.state().logicalBytes());
+    }
+
+    @Test
+    void theCacheServesEachStateItsOwnRows() {
+        var random = new Random(4);
+        var requests = new RandomRequests(random, model);
+        int cached = 0;
+        for (int i = 0; i < 500; i++) {
+            List<RangeRequest> reads = Stream.generate(
+                            () -> requests.range().clearRangeEnd().build())
+                    .limit(8)
+                    .toList();
+            var earlier = reads.stream().map(model::read).toList();
+            try (MvccView old = crashing.view()) {
+                append(List.of(KvRequests.command(requests.command()).build()));
+                assertEquals(
+                        earlier,
+                        reads.stream()
+                                .map(read -> old.range(read, ANYBODY, ResponseMemory.UNLIMITED))
+                                .toList());
+            }
+            for (RangeRequest read : reads) {
+                Result<RangeResponse> known = crashing.cachedRange(read, ANYBODY);
+                if (known != null) {
+                    assertEquals(model.read(read), known, read::toString);
+                    cached++;
+                }
+            }
+            disturb(random);
+        }
+        assertTrue(cached > 400 && cached < 4000, cached + " of 4000 reads were cached");
     }
 
     private void append(List<V3Command> commands) {

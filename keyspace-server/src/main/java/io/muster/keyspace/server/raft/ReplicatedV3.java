@@ -1,7 +1,10 @@
 package io.muster.keyspace.server.raft;
 
 import com.google.protobuf.Message;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
@@ -89,6 +92,11 @@ final class ReplicatedV3 implements V3Log {
     @Override
     public MvccView view() {
         return applier.data().view();
+    }
+
+    @Override
+    public @Nullable Result<RangeResponse> cachedRange(RangeRequest request, Identity identity) {
+        return applier.data().cachedRange(request, identity);
     }
 
     @Override

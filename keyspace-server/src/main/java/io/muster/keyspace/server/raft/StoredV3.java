@@ -18,7 +18,7 @@ final class StoredV3 implements AutoCloseable {
     }
 
     void apply(V3Entry entry) {
-        data().apply(entry);
+        data().apply(entry, false);
     }
 
     /// The store after the log's last entry, until [#close].

@@ -219,7 +219,7 @@ final class V3Applier {
     private void applyNow(V3Entry entry, List<CompletableFuture<Object>> results, boolean replaying) {
         MvccState before = data.state();
         long start = setup.machine().scheduler().nanoTime();
-        Applied applied = data.apply(entry);
+        Applied applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents));
         commits.record(setup.machine().scheduler().nanoTime() - start, TimeUnit.NANOSECONDS);
         MvccState state = data.state();
         recordDigest(state);

@@ -1,7 +1,10 @@
 package io.muster.keyspace.server.raft;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.server.log.Snapshot;
 import io.muster.keyspace.server.log.SnapshotContent;
@@ -13,6 +16,7 @@ import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.BackendDirectory;
 import io.muster.mvcc.backend.BackendDump;
@@ -26,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,6 +80,12 @@ final class V3Data implements AutoCloseable {
                 return store.view();
             }
         }
+    }
+
+    /// See [MvccStore#cachedRange].
+    @Nullable
+    Result<RangeResponse> cachedRange(RangeRequest request, Identity identity) {
+        return store.cachedRange(request, identity);
     }
 
     /// Checks that the store can continue with a log.
@@ -136,7 +147,7 @@ final class V3Data implements AutoCloseable {
     /// Applies an entry, unless the store [#has] it.
     ///
     /// @throws UnusableDataDir when the store is not at the previous entry
-    Applied apply(V3Entry entry) {
+    Applied apply(V3Entry entry, boolean withEvents) {
         if (has(entry)) {
             return NOTHING;
         }
@@ -146,7 +157,7 @@ final class V3Data implements AutoCloseable {
         }
         List<V3Command> commands = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> commands.add(parse(command)));
-        return store.apply(entry.index(), entry.time(), commands, entry.v2Auth());
+        return store.apply(entry.index(), entry.time(), commands, entry.v2Auth(), withEvents);
     }
 
     static boolean enablesAuth(V3Entry entry) {

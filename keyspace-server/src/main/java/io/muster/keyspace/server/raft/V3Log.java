@@ -1,7 +1,10 @@
 package io.muster.keyspace.server.raft;
 
 import com.google.protobuf.Message;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.keyspace.access.Access;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
@@ -23,6 +26,11 @@ public interface V3Log {
     interface Listener {
         /// Called after [V3Log#state] and new views include the entry, and before its proposer gets the results.
         void applied(List<Revision> revisions, MvccState state);
+
+        /// If no listener wants them when an entry starts, [#applied] gets no revisions for it.
+        default boolean wantsEvents() {
+            return true;
+        }
 
         /// The store was replaced by a later one from a snapshot, without a call of [#applied] for the difference.
         void replaced(MvccState state);
@@ -54,6 +62,11 @@ public interface V3Log {
     /// Close it soon. Reading it may wait for the disk, and throws `IllegalStateException` once the store is replaced
     /// or the member has stopped.
     MvccView view();
+
+    /// Answers a range as a [#view] would, but without waiting for the disk; null if that is not possible.
+    default @Nullable Result<RangeResponse> cachedRange(RangeRequest request, Identity identity) {
+        return null;
+    }
 
     /// Stops the member, after a read has found its store damaged. Clients then turn to other members.
     void halt(DamagedStoreException damage);

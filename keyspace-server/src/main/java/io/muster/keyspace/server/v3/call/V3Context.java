@@ -21,6 +21,7 @@ import io.muster.mvcc.backend.DamagedStoreException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// What every service needs.
@@ -103,20 +104,38 @@ public record V3Context(
     /// @param identity is checked again, because the member may have learned of a change while the read waited
     public <A> CompletableFuture<Result<A>> read(
             Identity identity, boolean linearizable, Function<MvccView, Result<A>> query) {
+        return read(identity, linearizable, () -> null, query);
+    }
+
+    /// Like [#read(Identity, boolean, Function)], but needs no other thread if the result is cached.
+    ///
+    /// @param cached must not wait; returns null if the result is not cached
+    public <A> CompletableFuture<Result<A>> read(
+            Identity identity,
+            boolean linearizable,
+            Supplier<@Nullable Result<A>> cached,
+            Function<MvccView, Result<A>> query) {
         return (linearizable ? log.linearize() : log.caughtUp())
-                .thenApplyAsync(
-                        ready -> ready.flatMap(_ -> {
-                            try (MvccView view = log.view()) {
-                                V3Error denied = check(identity, Requires.USER);
-                                return denied == null ? query.apply(view) : denied.<A>result();
-                            } catch (DamagedStoreException e) {
-                                log.halt(e);
-                                return V3Error.STOPPED.result();
-                            } catch (BackendClosedException e) {
-                                return STORE_CLOSED.result();
-                            }
-                        }),
-                        readers);
+                .thenCompose(ready -> ready.then(_ -> {
+                    Result<A> known = cached.get();
+                    if (known == null) {
+                        return CompletableFuture.supplyAsync(() -> readView(identity, query), readers);
+                    }
+                    V3Error denied = check(identity, Requires.USER);
+                    return CompletableFuture.completedFuture(denied == null ? known : denied.<A>result());
+                }));
+    }
+
+    private <A> Result<A> readView(Identity identity, Function<MvccView, Result<A>> query) {
+        try (MvccView view = log.view()) {
+            V3Error denied = check(identity, Requires.USER);
+            return denied == null ? query.apply(view) : denied.result();
+        } catch (DamagedStoreException e) {
+            log.halt(e);
+            return V3Error.STOPPED.result();
+        } catch (BackendClosedException e) {
+            return STORE_CLOSED.result();
+        }
     }
 
     // While only v2 auth is enabled, v2's root users are the only users of the v3 API.

@@ -78,16 +78,20 @@ public final class V3KvService implements V3Service {
     }
 
     public CompletableFuture<Result<RangeResponse>> range(RangeRequest request, V3Call call) {
-        return unless(
-                RequestCheck.check(request),
-                () -> read(call, !request.getSerializable(), view -> view.range(
-                                request, call.identity(), call.client().memory())
-                        .map(response -> {
-                            meters.ranges.increment();
-                            return response.toBuilder()
-                                    .setHeader(header(response.getHeader()))
-                                    .build();
-                        })));
+        return unless(RequestCheck.check(request), () -> context.read(
+                        call.identity(),
+                        !request.getSerializable(),
+                        () -> context.log().cachedRange(request, call.identity()),
+                        whileAwaited(
+                                call,
+                                view -> view.range(
+                                        request, call.identity(), call.client().memory())))
+                .thenApply(result -> result.map(response -> {
+                    meters.ranges.increment();
+                    return response.toBuilder()
+                            .setHeader(header(response.getHeader()))
+                            .build();
+                })));
     }
 
     public CompletableFuture<Result<PutResponse>> put(PutRequest request, V3Call call) {
@@ -124,20 +128,20 @@ public final class V3KvService implements V3Service {
 
     private CompletableFuture<Result<TxnResponse>> run(TxnRequest request, V3Call call) {
         return RequestCheck.isReadOnly(request)
-                ? read(
-                        call,
+                ? context.read(
+                        call.identity(),
                         !isSerializable(request),
-                        view -> view.read(
-                                request, call.identity(), call.client().memory()))
+                        whileAwaited(
+                                call,
+                                view -> view.read(
+                                        request, call.identity(), call.client().memory())))
                 : context.propose(V3Command.newBuilder().setTxn(request), call.identity(), TxnResponse.class);
     }
 
     // Clients that time out and retry would otherwise keep the readers busy with requests that nobody waits for.
-    private <A> CompletableFuture<Result<A>> read(
-            V3Call call, boolean linearizable, Function<MvccView, Result<A>> query) {
+    private static <A> Function<MvccView, Result<A>> whileAwaited(V3Call call, Function<MvccView, Result<A>> query) {
         CompletableFuture<Void> ended = call.client().ended().toCompletableFuture();
-        return context.read(
-                call.identity(), linearizable, view -> ended.isDone() ? CANCELLED.result() : query.apply(view));
+        return view -> ended.isDone() ? CANCELLED.result() : query.apply(view);
     }
 
     // Unlike in etcd, comparisons without any range are linearizable: the client has not asked for less.

@@ -41,6 +41,11 @@ final class LeaseTracker implements V3Log.Listener {
     }
 
     @Override
+    public boolean wantsEvents() {
+        return false;
+    }
+
+    @Override
     public void replaced(MvccState state) {
         replaced.set(true);
         changed.set(true);

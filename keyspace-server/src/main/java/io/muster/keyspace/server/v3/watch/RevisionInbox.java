@@ -64,6 +64,11 @@ final class RevisionInbox implements V3Log.Listener {
     }
 
     @Override
+    public synchronized boolean wantsEvents() {
+        return wanted;
+    }
+
+    @Override
     public void replaced(MvccState state) {
         applied(List.of(), state);
     }
