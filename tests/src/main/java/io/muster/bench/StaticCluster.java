@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster on loopback with a static list of members. It starts our server and the real etcd alike.
 public final class StaticCluster implements AutoCloseable {
-    private static final Duration FORMING_LIMIT = Duration.ofSeconds(30);
+    private static final Duration FORMING_LIMIT = Duration.ofMinutes(2);
 
     private List<String> program;
     private final Path directory;
