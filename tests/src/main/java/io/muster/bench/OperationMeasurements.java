@@ -77,20 +77,12 @@ final class OperationMeasurements {
         }
     }
 
-    private String processorPerWrite(StaticCluster cluster) throws IOException {
-        Duration before = processor(cluster);
+    private String processorPerWrite(StaticCluster cluster) {
+        Duration before = cluster.processorTime();
         Wrk.Figure figure = wrk.run("write", "", cluster.leaderClient(), CLIENTS, THREADS, SLICE);
-        Duration used = processor(cluster).minus(before);
+        Duration used = cluster.processorTime().minus(before);
         double writes = figure.perSecond() * SLICE.toSeconds();
         return String.format(Locale.ROOT, "%.0f µs", used.toNanos() / 1e3 / writes);
-    }
-
-    private static Duration processor(StaticCluster cluster) throws IOException {
-        Duration sum = Duration.ZERO;
-        for (int i = 0; i < cluster.size(); i++) {
-            sum = sum.plus(ProcessStats.processorTime(cluster.process(i).pid()));
-        }
-        return sum;
     }
 
     private String failover(StaticCluster cluster) {

@@ -15,7 +15,7 @@ public final class ProcessStats {
     private ProcessStats() {}
 
     /// The processor time of the process so far, in steps of 10 ms.
-    static Duration processorTime(long pid) throws IOException {
+    public static Duration processorTime(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         // The second field is the program's name in parentheses, which may contain any character.
         List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));

@@ -2,6 +2,8 @@ package io.muster.bench;
 
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,6 +115,19 @@ public final class StaticCluster implements AutoCloseable {
 
     public ServerProcess process(int member) {
         return members.get(member);
+    }
+
+    /// The processor time of all running members so far.
+    public Duration processorTime() {
+        Duration sum = Duration.ZERO;
+        try {
+            for (ServerProcess member : members) {
+                sum = member.isAlive() ? sum.plus(ProcessStats.processorTime(member.pid())) : sum;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return sum;
     }
 
     /// Waits until every member is healthy.

@@ -2,6 +2,9 @@ package io.muster.bench.felt;
 
 import io.muster.bench.EtcdctlBench;
 import io.muster.bench.StaticCluster;
+import io.muster.bench.table.Row;
+import io.muster.bench.table.Stage;
+import io.muster.bench.table.Trial;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,13 +12,16 @@ import java.util.Map;
 
 /// Both commands, in turn, with one member of ours.
 final class EtcdctlTrial implements Trial {
+    private static final Row ETCDCTL = Row.lower("etcdctl", "etcdctl get, ms");
     private static final int ROUNDS = 25;
 
     @Override
+    public List<Row> rows() {
+        return List.of(ETCDCTL);
+    }
+
+    @Override
     public void run(Stage stage) throws IOException {
-        if (!stage.wants(Row.ETCDCTL)) {
-            return;
-        }
         List<String> peers = stage.results().peers();
         Map<String, String> programs = new LinkedHashMap<>();
         programs.put(peers.getFirst(), stage.image().program("etcdctl").toString());
@@ -27,7 +33,7 @@ final class EtcdctlTrial implements Trial {
             cluster.client(0).set("/bench", "value");
             EtcdctlBench.measure(programs, ROUNDS, "get /bench", cluster.clientUrl(0))
                     .forEach((peer, times) ->
-                            times.forEach(time -> stage.results().add(Row.ETCDCTL, peer, time)));
+                            times.forEach(time -> stage.results().add(ETCDCTL, peer, time)));
         }
     }
 }

@@ -3,6 +3,10 @@ package io.muster.bench.felt;
 import io.muster.bench.Keys;
 import io.muster.bench.ProcessStats;
 import io.muster.bench.StaticCluster;
+import io.muster.bench.table.Results;
+import io.muster.bench.table.Row;
+import io.muster.bench.table.Stage;
+import io.muster.bench.table.Trial;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -15,18 +19,26 @@ import java.util.List;
 /// A member of its own that has just started: its first writes, its memory while nobody asks for
 /// anything, and with many keys.
 final class FreshTrial implements Trial {
+    private static final Row FIRST_WRITES = Row.lower("first-writes", "first 2,000 writes after startup, s");
+    private static final Row MEMORY = Row.lower("memory", "RSS of an idle member, MB");
+    private static final Row MEMORY_KEYS = Row.lower("memory-keys", "RSS with 200,000 keys of 1 KB, MB");
     private static final int WRITES = 2_000;
     private static final int ALTERNATIONS = 3;
     private static final Duration IDLE = Duration.ofSeconds(12);
     private static final Keys MANY = new Keys("/fill", 200_000, 1024);
 
     @Override
+    public List<Row> rows() {
+        return List.of(FIRST_WRITES, MEMORY, MEMORY_KEYS);
+    }
+
+    @Override
     public void run(Stage stage) throws IOException {
-        if (stage.wants(Row.FIRST_WRITES)) {
+        if (stage.wants(FIRST_WRITES)) {
             stage.alternate(ALTERNATIONS, (peer, server, folder) -> stage.results()
-                    .add(Row.FIRST_WRITES, peer, firstWrites(server, folder)));
+                    .add(FIRST_WRITES, peer, firstWrites(server, folder)));
         }
-        if (stage.wants(Row.MEMORY, Row.MEMORY_KEYS)) {
+        if (stage.wants(MEMORY, MEMORY_KEYS)) {
             stage.alternate(1, (peer, server, folder) -> memory(peer, server, folder, stage.results()));
         }
     }
@@ -56,9 +68,9 @@ final class FreshTrial implements Trial {
     private static void memory(String peer, List<String> server, Path folder, Results results) throws IOException {
         try (StaticCluster cluster = StaticCluster.start(server, folder, 1)) {
             Thread.sleep(IDLE);
-            results.add(Row.MEMORY, peer, residentMegabytes(cluster));
+            results.add(MEMORY, peer, residentMegabytes(cluster));
             MANY.write(cluster.client(0));
-            results.add(Row.MEMORY_KEYS, peer, residentMegabytes(cluster));
+            results.add(MEMORY_KEYS, peer, residentMegabytes(cluster));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted beside an idle member", e);

@@ -2,10 +2,13 @@ package io.muster.bench.felt;
 
 import io.muster.bench.AlternatingLoad;
 import io.muster.bench.Directories;
-import io.muster.bench.Figures;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
 import io.muster.bench.Wrk;
+import io.muster.bench.table.Results;
+import io.muster.bench.table.Row;
+import io.muster.bench.table.Stage;
+import io.muster.bench.table.Trial;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,42 +16,75 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Load on the leaders of two clusters in turn, while the other cluster is idle.
-final class LoadTrial implements Trial {
+public final class LoadTrial implements Trial {
     private static final Duration LENGTH = Duration.ofSeconds(2);
     private static final Duration TRIAL = Duration.ofSeconds(1);
     private static final Duration WARM_UP = Duration.ofSeconds(5);
     private static final int ROUNDS = 3;
 
-    /// One load, and the rows that it gives.
-    private record Cell(String kind, int clients, Map<Row, ToDoubleFunction<Figures>> rows) {}
+    private final List<Cell> cells;
 
-    private static final List<Cell> CELLS = List.of(
-            new Cell("write", 1, Map.of(Row.WRITES_1, Figures::medianPerSecond)),
-            new Cell("write", 16, Map.of(Row.WRITES_16, Figures::medianPerSecond)),
-            new Cell("write", 64, Map.of(Row.WRITES_64, Figures::medianPerSecond)),
-            new Cell(
-                    "write",
-                    256,
-                    Map.of(Row.WRITES_256, Figures::medianPerSecond, Row.WRITES_P99, LoadTrial::p99Millis)),
-            new Cell("read", 1, Map.of(Row.READS_1, Figures::medianPerSecond)),
-            new Cell("read", 16, Map.of(Row.READS_16, Figures::medianPerSecond)),
-            new Cell("read", 64, Map.of(Row.READS_64, Figures::medianPerSecond)),
-            new Cell("read", 256, Map.of(Row.READS_256, Figures::medianPerSecond)));
+    /// One load, and the rows that it gives.
+    private record Cell(
+            String kind,
+            int clients,
+            Row rate,
+            @Nullable Row p99,
+            @Nullable Row cpu) {
+        static Cell of(String kind, String word, String title, int clients) {
+            String whole = title + "/s, " + clients + (clients == 1 ? " client" : " clients");
+            return new Cell(kind, clients, Row.higher(word + "-" + clients, whole), null, null);
+        }
+
+        Cell with(Row p99, @Nullable Row cpu) {
+            return new Cell(kind, clients, rate, p99, cpu);
+        }
+
+        Stream<Row> rows() {
+            return Stream.of(rate, p99, cpu).filter(Objects::nonNull);
+        }
+    }
+
+    private LoadTrial(Stream<Cell> cells) {
+        this.cells = cells.toList();
+    }
+
+    static LoadTrial writesAndReads() {
+        Row p99 = Row.lower("writes-p99", "p99 write latency, 256 clients, ms");
+        return new LoadTrial(Stream.concat(
+                Stream.of(1, 16, 64, 256)
+                        .map(clients -> Cell.of("write", "writes", "writes", clients))
+                        .map(cell -> cell.clients() == 256 ? cell.with(p99, null) : cell),
+                Stream.of(1, 16, 64, 256).map(clients -> Cell.of("read", "reads", "local reads", clients))));
+    }
+
+    /// The v2 rows of `./muster bench v3`.
+    public static LoadTrial v2Writes() {
+        return new LoadTrial(Stream.of(1, 64, 256)
+                .map(clients -> Cell.of("write", "v2-writes", "v2 writes", clients))
+                .map(cell -> cell.with(
+                        Row.lower(cell.rate().word() + "-p99", "  p99 latency, ms"),
+                        Row.lower(cell.rate().word() + "-cpu", "  server CPU per request, us"))));
+    }
+
+    @Override
+    public List<Row> rows() {
+        return cells.stream().flatMap(Cell::rows).toList();
+    }
 
     @Override
     public void run(Stage stage) throws IOException {
-        List<Cell> wanted = CELLS.stream()
-                .filter(cell -> cell.rows().keySet().stream().anyMatch(stage::wants))
+        List<Cell> wanted = cells.stream()
+                .filter(cell -> cell.rows().anyMatch(stage::wants))
                 .toList();
-        if (wanted.isEmpty()) {
-            return;
-        }
         Path folder = Files.createDirectory(stage.data().resolve("load"));
         Map<String, StaticCluster> clusters = new LinkedHashMap<>();
         try {
@@ -71,12 +107,24 @@ final class LoadTrial implements Trial {
             load.warmUp(cluster.leaderClient(), kinds, WARM_UP);
         });
         for (Cell cell : wanted) {
-            load.measure(cell.kind(), leaders, cell.clients()).forEach((peer, figures) -> cell.rows()
-                    .forEach((row, figure) -> results.add(row, peer, figure.applyAsDouble(figures))));
+            load.measure(cell.kind(), leaders, cell.clients()).forEach((peer, figures) -> {
+                results.add(cell.rate(), peer, figures.medianPerSecond());
+                if (cell.p99() != null) {
+                    results.add(cell.p99(), peer, figures.medianP99().toNanos() / 1e6);
+                }
+            });
+            Row cpu = cell.cpu();
+            for (int round = 0; cpu != null && round < ROUNDS; round++) {
+                clusters.forEach((peer, cluster) -> results.add(cpu, peer, cpuMicros(cell, cluster, wrk)));
+            }
         }
     }
 
-    private static double p99Millis(Figures figures) {
-        return figures.medianP99().toNanos() / 1e6;
+    private static double cpuMicros(Cell cell, StaticCluster cluster, Wrk wrk) {
+        V2Client leader = cluster.leaderClient();
+        Duration before = cluster.processorTime();
+        double requests =
+                wrk.run(cell.kind(), "", leader, cell.clients(), 1, LENGTH).perSecond() * LENGTH.toSeconds();
+        return cluster.processorTime().minus(before).toNanos() / 1e3 / requests;
     }
 }

@@ -3,16 +3,23 @@ package io.muster.bench.felt;
 import io.muster.bench.Certificate;
 import io.muster.bench.Directories;
 import io.muster.bench.StaticCluster;
+import io.muster.bench.table.Results;
+import io.muster.bench.table.Row;
+import io.muster.bench.table.Stage;
+import io.muster.bench.table.Trial;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Clients with TLS at the leaders of two clusters in turn, while the other cluster is idle.
-final class TlsTrial implements Trial {
+public final class TlsTrial implements Trial {
+    private static final Row TLS_CONNECTIONS = Row.higher("tls-connections", "new TLS connections/s");
+    private static final Row TLS_READS = Row.lower("tls-reads", "p99 read latency with TLS, ms");
     private static final int NEWCOMERS = 8;
     private static final int READERS = 64;
     private static final int ROUNDS = 3;
@@ -20,10 +27,12 @@ final class TlsTrial implements Trial {
     private static final Duration LENGTH = Duration.ofSeconds(4);
 
     @Override
+    public List<Row> rows() {
+        return List.of(TLS_CONNECTIONS, TLS_READS);
+    }
+
+    @Override
     public void run(Stage stage) throws IOException {
-        if (!stage.wants(Row.TLS_CONNECTIONS, Row.TLS_READS)) {
-            return;
-        }
         Path folder = Files.createDirectory(stage.data().resolve("tls"));
         Map<String, StaticCluster> clusters = new LinkedHashMap<>();
         try {
@@ -53,8 +62,8 @@ final class TlsTrial implements Trial {
         }
         for (int round = 0; round < ROUNDS; round++) {
             clients.forEach((peer, each) -> {
-                results.add(Row.TLS_CONNECTIONS, peer, each.connectionsPerSecond(NEWCOMERS, LENGTH));
-                results.add(Row.TLS_READS, peer, each.p99Millis(READERS, LENGTH));
+                results.add(TLS_CONNECTIONS, peer, each.connectionsPerSecond(NEWCOMERS, LENGTH));
+                results.add(TLS_READS, peer, each.p99Millis(READERS, LENGTH));
             });
         }
     }

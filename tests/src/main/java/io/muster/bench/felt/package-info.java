@@ -1,5 +1,4 @@
-/// Latency, startup, memory and throughput, compared with etcd in one table. Each [Trial] sets up servers and measures
-/// some [Row]s, which [Results] compares.
+/// The trials of `./muster bench felt`: latency, startup, memory and throughput, compared with etcd in one table.
 @NullMarked
 package io.muster.bench.felt;
 

@@ -1,5 +1,6 @@
-package io.muster.bench.felt;
+package io.muster.bench.table;
 
+import io.muster.bench.BenchOptions;
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import java.io.IOException;
@@ -14,18 +15,29 @@ import java.util.Set;
 /// @param servers the commands of the compared servers by their names, ours first
 /// @param data a directory for all data and logs
 /// @param wanted the rows to measure
-record Stage(Image image, Map<String, List<String>> servers, Path data, Set<Row> wanted, Results results) {
+public record Stage(
+        Image image,
+        Map<String, List<String>> servers,
+        Path data,
+        BenchOptions options,
+        Set<Row> wanted,
+        Results results) {
     /// A measurement of one server in an empty directory.
-    interface Visit {
+    public interface Visit {
         void to(String peer, List<String> server, Path folder) throws IOException;
     }
 
-    boolean wants(Row... rows) {
+    /// Reports the progress of long work on standard error, apart from the table.
+    public void progress(String text) {
+        System.err.println("... " + text);
+    }
+
+    public boolean wants(Row... rows) {
         return List.of(rows).stream().anyMatch(wanted::contains);
     }
 
     /// Measures the servers in turn, each alone on the machine.
-    void alternate(int rounds, Visit visit) throws IOException {
+    public void alternate(int rounds, Visit visit) throws IOException {
         for (int round = 0; round < rounds; round++) {
             for (Map.Entry<String, List<String>> server : servers.entrySet()) {
                 Path folder = data.resolve("alone");

@@ -1,7 +1,6 @@
-package io.muster.bench.felt;
+package io.muster.bench.table;
 
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -10,20 +9,20 @@ import java.util.Map;
 /// The figures of all rows, and the table made of them.
 ///
 /// @param peers the names of the compared programs, ours first
-record Results(List<String> peers, Map<Row, Map<String, List<Double>>> figures) {
+public record Results(List<String> peers, Map<Row, Map<String, List<Double>>> figures) {
     Results(List<String> peers) {
-        this(List.copyOf(peers), new EnumMap<>(Row.class));
+        this(List.copyOf(peers), new LinkedHashMap<>());
     }
 
     /// Adds one measurement. A row shows the median of all.
-    void add(Row row, String peer, double figure) {
+    public void add(Row row, String peer, double figure) {
         figures.computeIfAbsent(row, _ -> new LinkedHashMap<>())
                 .computeIfAbsent(peer, _ -> new ArrayList<>())
                 .add(figure);
     }
 
     String head() {
-        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-16s%-50s", "", ""));
+        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-20s%-50s", "", ""));
         peers.forEach(peer -> line.append(String.format(Locale.ROOT, "%13s", peer)));
         return line + "   ratio";
     }
@@ -35,7 +34,7 @@ record Results(List<String> peers, Map<Row, Map<String, List<Double>>> figures) 
     String line(Row row) {
         List<Double> medians = peers.stream().map(peer -> median(row, peer)).toList();
         double ratio = medians.size() == 2 ? row.ratio(medians.getFirst(), medians.getLast()) : Double.NaN;
-        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-16s%-50s", row.word(), row.title()));
+        StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-20s%-50s", row.word(), row.title()));
         medians.forEach(median -> line.append(String.format(Locale.ROOT, "%13s", shown(median))));
         return line + String.format(Locale.ROOT, "%8s", ratio(ratio));
     }
