@@ -86,6 +86,24 @@ class StoreCostTest {
     }
 
     @Test
+    void pageOfARecentRevisionDoesNotReadOldVersions() {
+        for (String value : List.of("1", "2", "3", "listed")) {
+            driver.fill("k", 100, value);
+        }
+        RangeRequest.Builder request = range("k", "l").setLimit(50).setRevision(driver.revision());
+        RangeResponse expected = driver.get(request);
+        driver.apply(put("k00003", "a"), put("k00003", "b"), put("k00004+", "new"), put("other", ""));
+        driver.apply(delete("k00000", "k00002"), put("k00001", "again"), delete("k00099", ""));
+        backend.reset();
+
+        RangeResponse page = driver.get(request);
+
+        assertEquals(expected.getKvsList(), page.getKvsList());
+        assertEquals(100, page.getCount());
+        assertBelow(70, backend.steps);
+    }
+
+    @Test
     void repeatedCountReadsOnlyTheChanges() {
         driver.fill("k", KEYS, "v");
         backend.reset();

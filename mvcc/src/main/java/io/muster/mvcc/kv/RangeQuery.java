@@ -59,7 +59,10 @@ public final class RangeQuery {
         KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
         boolean inKeyOrder = request.getSortTarget() == SortTarget.KEY && request.getSortOrder() != SortOrder.DESCEND;
         long count;
-        try (KeyCursor cursor = keys.scan(range, revision)) {
+        boolean pastPage =
+                counts != null && !range.isSingle() && revision < keys.totals().revision();
+        KeyCursor recent = pastPage ? RecentKeyCursor.open(keys, range, revision, request.getLimit()) : null;
+        try (KeyCursor cursor = recent == null ? keys.scan(range, revision) : recent) {
             V3Error error = request.getCountOnly() ? null : inKeyOrder ? takeFirst(cursor) : takeSorted(cursor);
             if (error != null) {
                 return error.result();
