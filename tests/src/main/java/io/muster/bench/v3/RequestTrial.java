@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -20,6 +21,8 @@ final class RequestTrial implements Trial {
     private static final int VALUE_BYTES = 256;
     private static final int PAGE_SIZE = 500;
     private static final int WARM_UP_CLIENTS = 64;
+    private static final Duration SETTLE_STEP = Duration.ofMillis(200);
+    private static final int SETTLE_STEPS = 50;
 
     /// One load, and the rows that it gives.
     private record Cell(String kind, Function<KeySet, Load.Client> client, int clients, Row rate, Row p99, Row cpu) {
@@ -38,6 +41,20 @@ final class RequestTrial implements Trial {
     private record Target(String peer, StaticCluster cluster, KeySet keys) {
         String leaderUrl() {
             return cluster.clientUrl(cluster.leader());
+        }
+
+        /// Waits for background work, which is a cost of this cluster and would disturb the next one.
+        Duration settledProcessorTime() {
+            Duration used = cluster.processorTime();
+            for (int step = 0; step < SETTLE_STEPS; step++) {
+                LockSupport.parkNanos(SETTLE_STEP.toNanos());
+                Duration before = used;
+                used = cluster.processorTime();
+                if (used.minus(before).compareTo(SETTLE_STEP.dividedBy(5)) <= 0) {
+                    break;
+                }
+            }
+            return used;
         }
     }
 
@@ -155,7 +172,7 @@ final class RequestTrial implements Trial {
     }
 
     private static void addCosts(Stage stage, Target target, Row p99, Row cpu, Load.Result result, Duration cpuBefore) {
-        Duration used = target.cluster().processorTime().minus(cpuBefore);
+        Duration used = target.settledProcessorTime().minus(cpuBefore);
         stage.results().add(p99, target.peer(), result.p99().toNanos() / 1e6);
         stage.results().add(cpu, target.peer(), used.toNanos() / 1e3 / result.succeeded());
     }
