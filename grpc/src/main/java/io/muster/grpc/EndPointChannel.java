@@ -30,7 +30,8 @@ final class EndPointChannel extends AbstractChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);
     private static final int READ_BYTES = 8 << 10;
     private static final int READS_AT_ONCE = 16;
-    private static final int BUFFERS_AT_ONCE = 64;
+    private static final int BUFFERS_AT_ONCE = 256;
+    private static final long JOINED_BYTES = 32 << 10;
     private static final long WRITE_BYTES = 256 << 10;
 
     private final GrpcConnection connection;
@@ -99,8 +100,18 @@ final class EndPointChannel extends AbstractChannel {
             }
             writes = true;
             // Not nioBufferSize(), which also counts the parts of a composite buffer that did not fit in the array.
-            endPoint.write(new Written(out, BufferUtil.remaining(buffers)), buffers);
+            long bytes = BufferUtil.remaining(buffers);
+            endPoint.write(new Written(out, bytes), bytes > JOINED_BYTES ? buffers : join(buffers, (int) bytes));
         }
+    }
+
+    // The socket and TLS have a cost for each buffer, and most hold a few bytes.
+    private static ByteBuffer[] join(ByteBuffer[] buffers, int bytes) {
+        ByteBuffer all = ByteBuffer.allocate(bytes);
+        for (ByteBuffer buffer : buffers) {
+            all.put(buffer);
+        }
+        return new ByteBuffer[] {all.flip()};
     }
 
     @Override

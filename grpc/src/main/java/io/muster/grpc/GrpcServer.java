@@ -2,6 +2,7 @@ package io.muster.grpc;
 
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.local.LocalIoHandler;
@@ -37,6 +38,7 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
                 .channelFactory(() -> door)
                 .bossEventLoopGroup(loops)
                 .workerEventLoopGroup(loops)
+                .withChildOption(ChannelOption.ALLOCATOR, FrameAllocator.INSTANCE)
                 .directExecutor()
                 .fallbackHandlerRegistry(calls)
                 .permitKeepAliveTime(policy.minPingInterval().toNanos(), TimeUnit.NANOSECONDS)

@@ -181,6 +181,8 @@ class GrpcLimitsTest {
             assertDisconnects(() -> {
                 for (int frame = 1; frame < 10_000_000; frame++) {
                     client.frame(Http2FrameTypes.SETTINGS, 0, 0, new byte[0]);
+                    // An unknown frame as a filler: 10,000 settings in one read would reach Netty's own limit first.
+                    client.frame((byte) 0x7f, 0, 0, new byte[32]);
                     if (frame % 1000 == 0) {
                         client.flush();
                     }

@@ -1,0 +1,51 @@
+package io.muster.grpc;
+
+import io.netty.buffer.AbstractByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
+
+/// Buffers for HTTP/2 frames. A response needs half a dozen small ones, which cost less on the heap than in a pool.
+/// Large ones are pooled outside the heap, where they may wait for a slow client.
+final class FrameAllocator extends AbstractByteBufAllocator {
+    static final FrameAllocator INSTANCE = new FrameAllocator();
+
+    private static final int SMALL_BYTES = 1 << 10;
+    private static final int HEADER_BLOCK_BYTES = 64;
+
+    private FrameAllocator() {
+        super(true);
+    }
+
+    @Override
+    public ByteBuf buffer() {
+        return buffer(HEADER_BLOCK_BYTES);
+    }
+
+    @Override
+    public ByteBuf buffer(int initialCapacity) {
+        return buffer(initialCapacity, Integer.MAX_VALUE);
+    }
+
+    @Override
+    public ByteBuf buffer(int initialCapacity, int maxCapacity) {
+        return initialCapacity <= SMALL_BYTES
+                ? newHeapBuffer(initialCapacity, maxCapacity)
+                : newDirectBuffer(initialCapacity, maxCapacity);
+    }
+
+    @Override
+    public boolean isDirectBufferPooled() {
+        return true;
+    }
+
+    @Override
+    protected ByteBuf newHeapBuffer(int initialCapacity, int maxCapacity) {
+        return new UnpooledHeapByteBuf(this, initialCapacity, maxCapacity);
+    }
+
+    @Override
+    protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
+        return PooledByteBufAllocator.DEFAULT.directBuffer(initialCapacity, maxCapacity);
+    }
+}
