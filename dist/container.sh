@@ -27,7 +27,8 @@ for program in bash sh readlink cat sleep; do
 done
 
 # what the loader finds for them here, at the same places
-find "$root/usr/bin" "$root/opt/muster/runtime/bin" "$root/opt/muster/runtime/lib" "$root/opt/muster/lib/rocksdb" -type f |
+find "$root/usr/bin" "$root/opt/muster/runtime/bin" "$root/opt/muster/runtime/lib" "$root/opt/muster/lib/rocksdb" \
+    "$root/opt/muster/lib/conscrypt" -type f |
     while read -r file; do ldd "$file" 2>/dev/null || true; done |
     awk '{ for (i = 1; i <= NF; i++) if ($i ~ /^\//) print $i }' | grep -v "^$context" | sort -u |
     while read -r library; do

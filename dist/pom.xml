@@ -40,6 +40,11 @@
       <groupId>io.muster</groupId>
       <artifactId>node-agent</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.conscrypt</groupId>
+      <artifactId>conscrypt-openjdk-uber</artifactId>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -56,7 +61,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>${fleet.only},protobuf-java-util,rocksdbjni</excludeArtifactIds>
+              <excludeArtifactIds>${fleet.only},protobuf-java-util,rocksdbjni,conscrypt-openjdk-uber</excludeArtifactIds>
               <excludeGroupIds>${grpc.only}</excludeGroupIds>
               <outputDirectory>${image}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
@@ -118,6 +123,18 @@
               <outputDirectory>${image}/lib/rocksdb</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>lib-conscrypt</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>conscrypt-openjdk-uber</includeArtifactIds>
+              <outputDirectory>${image}/lib/conscrypt</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -165,7 +182,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>rocksdb</id>
+            <id>native</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
@@ -173,7 +190,7 @@
             <configuration>
               <target>
                 <exec executable="sh" failonerror="true">
-                  <arg value="${project.basedir}/rocksdb.sh"/>
+                  <arg value="${project.basedir}/native.sh"/>
                   <arg value="${image}"/>
                   <arg value="${project.build.outputTimestamp}"/>
                 </exec>

@@ -9,6 +9,7 @@ if [ ! -x "$java_home/bin/java" ]; then
     java_home=$(find_jdk) || exit 1
 fi
 program=${0##*/}
+library_path=
 
 # If standard input or output is closed, a file that Java opens would take its descriptor. Using these still fails.
 { true 3<&0; } 2>/dev/null || exec 0>/dev/null
@@ -27,7 +28,7 @@ launch() {
     set -- "-Dmuster.program=$program" -cp "$class_path" "$main" "$@"
     [ ! -e "$archive" ] || set -- -XX:SharedArchiveFile="$archive" -Xlog:aot=off -Xlog:cds=off "$@"
     # shellcheck disable=SC2086 # several options in one variable are meant to be split
-    exec "$java_home/bin/java" $jvm_options ${MUSTER_JAVA_OPTS:-} "$@"
+    exec "$java_home/bin/java" $jvm_options ${library_path:+"-Djava.library.path=$library_path"} ${MUSTER_JAVA_OPTS:-} "$@"
 }
 
 # $@: jars; in an order of our own: that of the directory may change when it is copied, and no archive would fit any more
@@ -45,6 +46,14 @@ add_v3() {
         class_path=$class_path$jar:
     done
     jvm_options="$jvm_options --sun-misc-unsafe-memory-access=allow"
+}
+
+# Adds Conscrypt in the same way. A server loads it only if it listens with TLS.
+add_native_crypto() {
+    library_path=$home/lib/conscrypt
+    for jar in "$library_path"/*.jar; do
+        class_path=$class_path$jar:
+    done
 }
 
 # the first one has the settings of the log, so that no other is opened to look for them

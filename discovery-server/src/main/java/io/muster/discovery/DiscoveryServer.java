@@ -31,6 +31,7 @@ import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.v3.V3Api;
 import io.muster.grpc.ClientPolicy;
 import io.muster.grpc.GrpcPort;
+import io.muster.keyspace.server.crypto.NativeProvider;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
 import io.muster.keyspace.server.web.HttpServerSetup;
@@ -195,8 +196,14 @@ public final class DiscoveryServer implements AutoCloseable {
     }
 
     private static int run(List<String> args) {
-        try (DiscoveryServer _ = start(DiscoveryConfig.parse(args, System.getenv()))) {
-            new CountDownLatch(1).await();
+        try {
+            DiscoveryConfig config = DiscoveryConfig.parse(args, System.getenv());
+            try (DiscoveryServer _ = start(config)) {
+                if (config.edge().tls().isPresent()) {
+                    NativeProvider.install();
+                }
+                new CountDownLatch(1).await();
+            }
         } catch (StartFailure failure) {
             System.err.println(failure.getMessage());
             return failure.exitCode();

@@ -223,6 +223,7 @@ class LaunchersIT {
             }
         }
         assertTrue(Files.readString(classes).contains("console.KeyPages"));
+        assertFalse(Files.readString(classes).contains("org.conscrypt."), "only for TLS");
         assertEquals(
                 List.of(),
                 Files.readAllLines(classes).stream()

@@ -128,8 +128,10 @@ class PackageIT {
             GatewayCheck.put(cluster.client(0));
             GatewayCheck.get(cluster.client(0));
         }
-        assertTrue(Files.size(Packed.only(home.resolve("lib/rocksdb"), ".jar")) < 2 << 20, "only the classes");
-        assertTrue(Files.isRegularFile(Packed.only(home.resolve("lib/rocksdb"), ".so")));
+        for (String library : List.of("lib/rocksdb", "lib/conscrypt")) {
+            assertTrue(Files.size(Packed.only(home.resolve(library), ".jar")) < 2 << 20, "only the classes");
+            assertTrue(Files.isRegularFile(Packed.only(home.resolve(library), ".so")));
+        }
     }
 
     /// A file system numbers its files as it likes, even so that a map of them by number has them all in one bin.

@@ -13,6 +13,7 @@ import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.crypto.NativeProvider;
 import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
@@ -231,6 +232,10 @@ public final class KeyspaceServer implements RunningServer {
         }
         try (RunningServer server = RunningServer.start(config)) {
             SystemdNotice.ready();
+            if (TlsPolicy.isSecure(config.addresses().listenOutside())
+                    || TlsPolicy.isSecure(config.addresses().listenPeers())) {
+                NativeProvider.install();
+            }
             try {
                 server.awaitStop();
             } finally {

@@ -14,7 +14,7 @@ public final class FeltBench {
                 new FreshTrial(),
                 new EtcdctlTrial(),
                 new RecoveryTrial(),
-                new TlsTrial(),
+                TlsTrial.soonAfterStart(),
                 LoadTrial.writesAndReads()));
         try {
             ImageSizes.print(table.print(args, System.out), System.out);

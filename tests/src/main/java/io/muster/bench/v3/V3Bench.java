@@ -1,6 +1,7 @@
 package io.muster.bench.v3;
 
 import io.muster.bench.felt.LoadTrial;
+import io.muster.bench.felt.TlsTrial;
 import io.muster.bench.table.Table;
 import io.muster.bench.table.Trial;
 import java.io.IOException;
@@ -24,6 +25,7 @@ public final class V3Bench {
         List<Trial> trials = new ArrayList<>();
         trials.add(new RequestTrial());
         trials.add(LoadTrial.v2Writes());
+        trials.add(TlsTrial.warm());
         return trials;
     }
 }
