@@ -123,6 +123,16 @@ public final class MvccStore {
         return purger.step(stored.totals());
     }
 
+    /// See [Purger#garbageBytes].
+    public long garbageBytes() {
+        return purger.garbageBytes(stored.totals());
+    }
+
+    /// See [Purger#reclaimed].
+    public void reclaimed(long bytes) {
+        purger.reclaimed(stored.totals(), bytes);
+    }
+
     /// The state after the last applied entry. Close it soon.
     public synchronized MvccView view() {
         return beforeEntry == null ? newView() : beforeEntry.share();

@@ -131,6 +131,27 @@ class MvccStoreTest {
         assertEquals(4, driver.entry(put("a", "")).revisions().getFirst().number());
     }
 
+    @Test
+    void purgedHistoryCountsAsGarbageUntilItIsReclaimed() {
+        String value = "v".repeat(1 << 20);
+        for (int i = 0; i < 40; i++) {
+            driver.apply(put("k", value));
+        }
+        driver.apply(compact(10));
+        driver.purge();
+        assertEquals(0, driver.store.garbageBytes());
+
+        driver.apply(compact(driver.revision()));
+        assertEquals(0, driver.store.garbageBytes());
+        driver.purge();
+        restart();
+        assertBetween(39 << 20, 40 << 20, driver.store.garbageBytes());
+
+        driver.store.reclaimed(driver.store.garbageBytes());
+        restart();
+        assertEquals(0, driver.store.garbageBytes());
+    }
+
     // etcd issues 18667 and 18799
     @Test
     void failedTransactionChangesNothing() {

@@ -77,7 +77,7 @@ class DamagedStoreIT {
 
     private static void damageLargestFile(Path store) throws IOException {
         try (var files = Files.walk(store)) {
-            Path largest = files.filter(file -> file.toString().endsWith(".sst"))
+            Path largest = files.filter(file -> file.toString().endsWith(".blob"))
                     .max(Comparator.comparingLong(file -> file.toFile().length()))
                     .orElseThrow();
             byte[] bytes = Files.readAllBytes(largest);

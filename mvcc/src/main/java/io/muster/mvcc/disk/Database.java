@@ -17,8 +17,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -36,6 +34,7 @@ final class Database implements Backend {
         READ
     }
 
+    private final Path directory;
     private final RocksDB db;
     private final RocksSettings settings;
     private final Map<Table, ColumnFamilyHandle> families = new EnumMap<>(Table.class);
@@ -43,6 +42,7 @@ final class Database implements Backend {
     private final AtomicBoolean cancelled;
 
     private Database(Path directory, RocksDB db, RocksSettings settings, List<ColumnFamilyHandle> handles, Mode mode) {
+        this.directory = directory;
         this.db = db;
         this.settings = settings;
         Iterator<ColumnFamilyHandle> handle = handles.iterator();
@@ -64,10 +64,10 @@ final class Database implements Backend {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Table table : Table.values()) {
             byte[] name = table.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
-            descriptors.add(new ColumnFamilyDescriptor(name, settings.tables));
+            descriptors.add(new ColumnFamilyDescriptor(name, settings.of(table)));
         }
         // RocksDB requires it; it stays empty.
-        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.tables));
+        descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.of(Table.META)));
         List<ColumnFamilyHandle> families = new ArrayList<>();
         try {
             RocksDB db = mode == Mode.READ
@@ -124,20 +124,16 @@ final class Database implements Backend {
     public void reclaimSpace() {
         flush();
         for (Table table : Table.values()) {
-            guard.run(() -> {
-                try (CompactRangeOptions options = new CompactRangeOptions()) {
-                    options.setExclusiveManualCompaction(false)
-                            .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized);
-                    db.compactRange(family(table), null, null, options);
-                }
-            });
+            guard.run(() -> Merges.mergeAll(db, family(table)));
         }
+        guard.run(() -> Merges.collectBlobs(db, family(Table.VALUES), directory));
     }
 
     /// Includes what the next flush will write.
     @Override
     public long diskBytes() {
         return guard.call(() -> db.getAggregatedLongProperty("rocksdb.total-sst-files-size")
+                + db.getAggregatedLongProperty("rocksdb.total-blob-file-size")
                 + db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
     }
 

@@ -1,6 +1,8 @@
 package io.muster.mvcc.disk;
 
+import io.muster.mvcc.backend.Table;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -23,11 +25,21 @@ final class RocksSettings implements AutoCloseable {
     /// Fixed, so that a newer RocksDB writes files that the previous release can read.
     private static final int FILE_FORMAT = 6;
 
+    /// Values of this size are kept in blob files, which merging does not rewrite. Smaller ones share blocks with their
+    /// neighbours, which makes lists faster.
+    private static final int MIN_BLOB_BYTES = 512;
+
     private final Cache cache = new LRUCache(64 * MIB, 3, false, 0.5);
     private final BloomFilter filter = new BloomFilter(10);
+    private final ColumnFamilyOptions scanned = tableOptions(cache, null);
+    private final ColumnFamilyOptions lookedUp = tableOptions(cache, filter);
+    private final ColumnFamilyOptions values = tableOptions(cache, filter)
+            .setEnableBlobFiles(true)
+            .setMinBlobSize(MIN_BLOB_BYTES)
+            .setBlobFileSize(64 * MIB)
+            .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
 
     final DBOptions database;
-    final ColumnFamilyOptions tables = tableOptions(cache, filter);
     final ReadOptions read = new ReadOptions();
     final WriteOptions write = new WriteOptions().setDisableWAL(true);
     final WriteOptions writeWithoutWaiting = new WriteOptions(write).setNoSlowdown(true);
@@ -58,7 +70,16 @@ final class RocksSettings implements AutoCloseable {
                 .setStatsPersistPeriodSec(0);
     }
 
-    private static ColumnFamilyOptions tableOptions(Cache cache, BloomFilter filter) {
+    ColumnFamilyOptions of(Table table) {
+        return switch (table) {
+            case VALUES -> values;
+            case VERSIONS, REVISIONS -> scanned;
+            case META, LATEST, LEASES, AUTH -> lookedUp;
+        };
+    }
+
+    /// @param filter null for a table that is never read by single keys
+    private static ColumnFamilyOptions tableOptions(Cache cache, @Nullable BloomFilter filter) {
         // Indexes and filters count against the cache, in small parts, so that memory does not grow with the store.
         BlockBasedTableConfig files = new BlockBasedTableConfig()
                 .setFormatVersion(FILE_FORMAT)
@@ -78,8 +99,12 @@ final class RocksSettings implements AutoCloseable {
                     .setCompressionType(CompressionType.LZ4_COMPRESSION)
                     .setWriteBufferSize(16 * MIB)
                     .setMaxWriteBufferNumber(3)
+                    .setMemtablePrefixBloomSizeRatio(filter == null ? 0 : 0.005)
+                    .setMemtableWholeKeyFiltering(filter != null)
                     .setArenaBlockSize(MIB / 16)
                     .setTargetFileSizeBase(32 * MIB)
+                    // A flush has few keys, and each merge of level 0 rewrites all of the next level.
+                    .setLevel0FileNumCompactionTrigger(8)
                     .setMaxBytesForLevelBase(128 * MIB)
                     // a compaction needs this much free space
                     .setMaxCompactionBytes(512 * MIB)
@@ -94,7 +119,9 @@ final class RocksSettings implements AutoCloseable {
         writeWithoutWaiting.close();
         write.close();
         read.close();
-        tables.close();
+        values.close();
+        lookedUp.close();
+        scanned.close();
         database.close();
         filter.close();
         cache.close();

@@ -13,7 +13,9 @@ import java.util.List;
 /// changes since the previous compaction.
 public final class Purger {
     private static final byte[] PROGRESS = "purge".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] RECLAIMED = "reclaimed".getBytes(StandardCharsets.US_ASCII);
     private static final int STEP_BYTES = 128 << 10;
+    private static final long MIN_GARBAGE_BYTES = 32 << 20;
 
     /// The next change of the pass up to revision `target`.
     private record Progress(long target, long revision, int sub) {
@@ -56,6 +58,25 @@ public final class Purger {
         backend.write(mutations);
         progress = next;
         return isBehind(totals);
+    }
+
+    /// The bytes that were purged since [#reclaimed]; 0 unless they are worth rewriting the store for. That takes half
+    /// of its size, so a byte is rewritten at most twice for each one that is freed.
+    public long garbageBytes(Totals totals) {
+        long garbage = isBehind(totals) ? 0 : totals.compactedBytes() - reclaimedBytes();
+        return garbage < Math.max(MIN_GARBAGE_BYTES, totals.logicalBytes() / 2) ? 0 : garbage;
+    }
+
+    /// Records that the backend has freed the space of [#garbageBytes].
+    public void reclaimed(Totals totals, long bytes) {
+        long sum = Math.min(reclaimedBytes() + bytes, totals.compactedBytes());
+        byte[] row = ByteBuffer.allocate(Long.BYTES).putLong(sum).array();
+        backend.write(List.of(new Mutation(Table.META, RECLAIMED, row)));
+    }
+
+    private long reclaimedBytes() {
+        byte[] row = backend.get(Table.META, RECLAIMED);
+        return row == null ? 0 : ByteBuffer.wrap(row).getLong();
     }
 
     private boolean isBehind(Totals totals) {

@@ -185,9 +185,37 @@ class RocksDirectoryTest {
         Eventually.await("the space", LIMIT, backend::diskBytes, size -> size < 500_000);
     }
 
+    @Test
+    void mergingLeavesLargeValuesInTheirFiles() throws IOException {
+        Backend backend = directory.current();
+        for (int i = 0; i < 3; i++) {
+            backend.write(List.of(
+                    new Mutation(Table.VALUES, key(i), new byte[1000]),
+                    new Mutation(Table.VALUES, key(10 - i), new byte[1000])));
+            backend.flush();
+        }
+        List<Path> before = blobFiles();
+
+        backend.reclaimSpace();
+
+        assertEquals(3, before.size());
+        assertEquals(before, blobFiles());
+        assertEquals(6, count(backend, Table.VALUES));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"flip .sst", "delete .sst", "flip MANIFEST", "delete MANIFEST", "delete CURRENT"})
+    @ValueSource(
+            strings = {
+                "flip .sst",
+                "delete .sst",
+                "flip .blob",
+                "delete .blob",
+                "flip MANIFEST",
+                "delete MANIFEST",
+                "delete CURRENT"
+            })
     void damageIsReportedAndNothingIsDeleted(String damage) throws IOException {
+        directory.current().write(List.of(new Mutation(Table.VALUES, key(0), new byte[1000])));
         writeOneRow();
         directory.close();
         String part = damage.substring(damage.indexOf(' ') + 1);
@@ -199,7 +227,7 @@ class RocksDirectoryTest {
             Files.delete(file);
         } else {
             byte[] content = Files.readAllBytes(file);
-            content[10] ^= 1;
+            content[part.equals(".blob") ? content.length / 2 : 10] ^= 1;
             Files.write(file, content);
         }
 
@@ -245,6 +273,13 @@ class RocksDirectoryTest {
             call.run();
             LockSupport.parkNanos(20_000);
         }
+    }
+
+    private List<Path> blobFiles() throws IOException {
+        return files(root).stream()
+                .filter(path -> path.toString().endsWith(".blob"))
+                .sorted()
+                .toList();
     }
 
     private void writeOneRow() {

@@ -32,8 +32,8 @@ final class OpenTree implements Closeable {
     void open() throws IOException {
         if (Files.exists(root)) {
             // Tables last: each is complete before another file names it.
-            open(name -> !name.endsWith(".sst") && !name.equals("LOCK"));
-            open(name -> name.endsWith(".sst"));
+            open(name -> !isTable(name) && !name.equals("LOCK"));
+            open(OpenTree::isTable);
         }
     }
 
@@ -56,6 +56,10 @@ final class OpenTree implements Closeable {
         for (OpenFile file : files) {
             file.channel.close();
         }
+    }
+
+    private static boolean isTable(String name) {
+        return name.endsWith(".sst") || name.endsWith(".blob");
     }
 
     private void open(Predicate<String> wanted) throws IOException {

@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Large values survive the collections of young objects. A heap full of them would grow to its maximum,
 /// and all clients wait while the system finds memory for each growth. So a collection also runs when large
-/// values written since the last one fill much of the heap.
+/// values written since the last one fill much of the heap. The same goes for v3 entries, which the log keeps just
+/// long enough to grow old, while their data is on disk.
 final class MemoryWatch implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -53,6 +54,9 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
     private static final int LARGE_PART = 4;
     private static final int CLEARING_PART = 100;
 
+    // The least garbage for a collection after v3 entries.
+    private static final long V3_GARBAGE_BYTES = 128 << 20;
+
     // Clients write at most this part of the heap between two looks.
     private static final int UNSEEN_PART = 32;
 
@@ -68,6 +72,7 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
     private final Map<Long, Long> reports = new ConcurrentHashMap<>();
     private final AtomicLong unseen = new AtomicLong();
     private final AtomicLong largeSince = new AtomicLong();
+    private final AtomicLong v3Since = new AtomicLong();
     private final long unseenMax;
     private final Scheduler scheduler;
     private final EventLoop loop;
@@ -132,6 +137,11 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
         }
     }
 
+    /// Counts the heap that an applied v3 entry takes.
+    void appliedV3(long bytes) {
+        v3Since.addAndGet(bytes);
+    }
+
     /// Records the report of another member that it is short of memory.
     void received(long from) {
         reports.put(from, scheduler.nanoTime());
@@ -174,7 +184,7 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
         long used = heap.usedBytes();
         if (used < full) {
             isShort = false;
-            if (isFullOfLargeValues(used)) {
+            if (isFullOfLargeValues(used) || isFullOfV3Entries(used)) {
                 collect();
             }
         } else {
@@ -202,6 +212,12 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
         return large >= LARGE_BYTES_SINCE && large >= used / LARGE_PART && takesLessThanOneIn(CLEARING_PART);
     }
 
+    private boolean isFullOfV3Entries(long used) {
+        return v3Since.get() > used / LARGE_PART
+                && used - heap.liveBytes() >= V3_GARBAGE_BYTES
+                && takesLessThanOneIn(COLLECTING_PART);
+    }
+
     private boolean mayHaveRoomAgain() {
         boolean idle = changes.getAsLong() == changesCollected;
         return idle ? scheduler.nanoTime() - collectedNanos > IDLE_PAUSE_NANOS : takesLessThanOneIn(COLLECTING_PART);
@@ -219,6 +235,7 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
         collectedNanos = scheduler.nanoTime();
         collectingNanos = collectedNanos - begun;
         largeSince.set(0);
+        v3Since.set(0);
     }
 
     private Failure here(long most) {

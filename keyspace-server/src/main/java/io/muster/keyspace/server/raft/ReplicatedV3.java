@@ -12,19 +12,15 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DamagedStoreException;
-import io.muster.mvcc.backend.DiskFullException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,9 +33,6 @@ final class ReplicatedV3 implements V3Log {
     private final V3Replica.Setup setup;
     private final Scheduler scheduler;
     private final V3Applier applier;
-    private final Queue<CompletableFuture<Result<Long>>> defragmenting = new ConcurrentLinkedQueue<>();
-    private @Nullable EventLoop defragmenter;
-    private boolean closed;
     private volatile boolean caughtUp;
 
     ReplicatedV3(V3Replica.Setup setup, V3Applier applier) {
@@ -120,55 +113,13 @@ final class ReplicatedV3 implements V3Log {
     }
 
     @Override
-    public synchronized CompletableFuture<Result<Long>> defragment() {
-        if (closed) {
-            return CompletableFuture.completedFuture(V3Error.STOPPED.result());
-        }
-        EventLoop loop = defragmenter == null ? startDefragmenter() : defragmenter;
-        CompletableFuture<Result<Long>> size = new CompletableFuture<>();
-        defragmenting.add(size);
-        var _ = purged().thenRun(() -> loop.execute(() -> {
-            size.complete(reclaimSpace());
-            defragmenting.removeIf(CompletableFuture::isDone);
-        }));
-        return size;
+    public CompletableFuture<Result<Long>> defragment() {
+        return applier.defragment();
     }
 
     @Override
     public long diskBytes() {
-        try {
-            return applier.data().backend().diskBytes();
-        } catch (IllegalStateException replacedOrClosed) {
-            return 0;
-        }
-    }
-
-    void close() {
-        synchronized (this) {
-            closed = true;
-            if (defragmenter != null) {
-                defragmenter.stopNow();
-            }
-        }
-        defragmenting.forEach(size -> size.complete(V3Error.STOPPED.result()));
-    }
-
-    private EventLoop startDefragmenter() {
-        EventLoop loop = scheduler.newLoop("v3-defragment", setup.engine()::halt);
-        loop.start();
-        defragmenter = loop;
-        return loop;
-    }
-
-    private Result<Long> reclaimSpace() {
-        try {
-            applier.data().backend().reclaimSpace();
-            return Result.of(diskBytes());
-        } catch (DiskFullException e) {
-            return V3Failures.noSpace(String.valueOf(e.getMessage())).result();
-        } catch (IllegalStateException replacedOrClosed) {
-            return V3Error.STOPPED.result();
-        }
+        return applier.data().diskBytes();
     }
 
     private boolean isCapable() {

@@ -12,6 +12,7 @@ import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Mark;
 import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
+import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.InputStream;
@@ -40,11 +41,13 @@ final class V3Applier {
     private final V3Data data;
     private final V3Jobs jobs;
     private final V3Waiters waiters;
+    private final V3Defragmenter defragmenter;
     private final Timer commits;
     private final List<V3Log.Listener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong backlog = new AtomicLong();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
+    private boolean reclaiming;
     private volatile long lastQueued;
     private volatile long enabledUnderV2Auth;
     private volatile boolean closed;
@@ -55,6 +58,7 @@ final class V3Applier {
         this.data = new V3Data(setup.machine().v3Disk(), setup.storage().v3());
         Scheduler scheduler = setup.machine().scheduler();
         this.jobs = new V3Jobs(scheduler.newLoop("v3-apply", setup.engine()::halt));
+        this.defragmenter = new V3Defragmenter(data, () -> scheduler.newLoop("v3-defragment", setup.engine()::halt));
         this.lastQueued = data.state().appliedIndex();
         this.waiters = new V3Waiters(scheduler, setup.patienceNanos(), lastQueued);
         this.commits = DurationHistogram.histogram(
@@ -192,6 +196,11 @@ final class V3Applier {
         return done;
     }
 
+    /// See [V3Log#defragment].
+    CompletableFuture<Result<Long>> defragment() {
+        return purged().thenCompose(_ -> defragmenter.run());
+    }
+
     /// Deletes compacted history, in small steps between the entries.
     void purge() {
         if (!purging.getAndSet(true)) {
@@ -208,6 +217,7 @@ final class V3Applier {
         closed = true;
         jobs.stop();
         waiters.close();
+        defragmenter.close();
         awaitingPurge.forEach(done -> done.complete(null));
         try (data) {
             data.backend().flush();
@@ -271,6 +281,25 @@ final class V3Applier {
         if (!awaitingPurge.isEmpty()) {
             purge();
         }
+        reclaimIfWorthwhile();
+    }
+
+    // After a failure, the next compaction or start tries again.
+    private void reclaimIfWorthwhile() {
+        long garbage = reclaiming ? 0 : data.garbageBytes();
+        if (garbage == 0) {
+            return;
+        }
+        reclaiming = true;
+        var _ = defragmenter
+                .run()
+                .thenAccept(size -> jobs.add(() -> {
+                    reclaiming = false;
+                    if (size instanceof Result.Ok<Long>) {
+                        data.reclaimed(garbage);
+                        reclaimIfWorthwhile();
+                    }
+                }));
     }
 
     private void recordDigest(MvccState state) {

@@ -170,6 +170,15 @@ final class V3Data implements AutoCloseable {
         return store.purge();
     }
 
+    /// See [MvccStore#garbageBytes].
+    long garbageBytes() {
+        return store.garbageBytes();
+    }
+
+    void reclaimed(long bytes) {
+        store.reclaimed(bytes);
+    }
+
     /// The present rows, until [#close].
     V3Dump dump(V3Mark mark) {
         requireAt(mark.index());
@@ -181,6 +190,15 @@ final class V3Data implements AutoCloseable {
         MvccState state = view.state();
         SnapshotContent rows = out -> BackendDump.write(view.tables(), out);
         return new V3Dump(mark.clockMillis(), state.revision(), state.keys(), 0, rows::copyTo);
+    }
+
+    /// 0 while the store is replaced or closed.
+    long diskBytes() {
+        try {
+            return backend().diskBytes();
+        } catch (IllegalStateException replacedOrClosed) {
+            return 0;
+        }
     }
 
     Backend backend() {

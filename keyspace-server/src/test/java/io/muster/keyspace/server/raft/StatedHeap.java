@@ -4,13 +4,20 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /// A heap that is as full as a test says, once somebody collects.
 final class StatedHeap implements Heap {
-    private static final long MOST = 100L << 20;
-
     final AtomicInteger collections = new AtomicInteger();
     final AtomicInteger looks = new AtomicInteger();
+    private final long most;
     private volatile int keptPercent;
     private volatile int garbagePercent;
     private volatile long live;
+
+    StatedHeap() {
+        this(100L << 20);
+    }
+
+    StatedHeap(long most) {
+        this.most = most;
+    }
 
     /// From now on so much is still in use after a collection.
     void keep(int percent) {
@@ -24,14 +31,14 @@ final class StatedHeap implements Heap {
 
     @Override
     public long mostBytes() {
-        return MOST;
+        return most;
     }
 
     /// Full of garbage unless nothing is kept.
     @Override
     public long usedBytes() {
         looks.incrementAndGet();
-        return keptPercent == 0 ? MOST / 100 * garbagePercent : MOST;
+        return keptPercent == 0 ? most / 100 * garbagePercent : most;
     }
 
     @Override
@@ -43,6 +50,6 @@ final class StatedHeap implements Heap {
     public void collect() {
         collections.incrementAndGet();
         garbagePercent = 0;
-        live = MOST / 100 * keptPercent;
+        live = most / 100 * keptPercent;
     }
 }

@@ -7,6 +7,9 @@ package io.muster.keyspace.server.raft.engine;
 /// before the engine would take a snapshot itself: MicroRaft 0.7 ignores the size of entries, and assumes that the
 /// last entries before a snapshot are in its log, even if an installed snapshot has replaced them.
 final class LogTrimmer {
+    // Members that lag further behind are served from disk.
+    private static final long MAX_KEPT_BYTES = 32 << 20;
+
     private final EngineNode node;
     private final EngineStateMachine machine;
     private final int entries;
@@ -17,7 +20,7 @@ final class LogTrimmer {
         this.node = node;
         this.machine = machine;
         this.entries = settings.snapshotEntries();
-        this.keptBytes = settings.sizes().logBytes() / 2;
+        this.keptBytes = Math.min(MAX_KEPT_BYTES, settings.sizes().logBytes() / 2);
     }
 
     /// Call for each applied entry, before the engine checks whether a snapshot is due.

@@ -1,0 +1,64 @@
+package io.muster.keyspace.server.raft;
+
+import io.muster.keyspace.server.loop.EventLoop;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.DiskFullException;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Frees the disk space of purged history, on a thread that starts at the first need. May be used from any thread.
+final class V3Defragmenter {
+    private final V3Data data;
+    private final Supplier<EventLoop> newLoop;
+    private final Queue<CompletableFuture<Result<Long>>> waiting = new ConcurrentLinkedQueue<>();
+    private @Nullable EventLoop loop;
+    private boolean closed;
+
+    V3Defragmenter(V3Data data, Supplier<EventLoop> newLoop) {
+        this.data = data;
+        this.newLoop = newLoop;
+    }
+
+    /// Gives the size on disk afterwards.
+    synchronized CompletableFuture<Result<Long>> run() {
+        if (closed) {
+            return CompletableFuture.completedFuture(V3Error.STOPPED.result());
+        }
+        if (loop == null) {
+            loop = newLoop.get();
+            loop.start();
+        }
+        CompletableFuture<Result<Long>> size = new CompletableFuture<>();
+        waiting.add(size);
+        loop.execute(() -> {
+            size.complete(reclaimSpace());
+            waiting.removeIf(CompletableFuture::isDone);
+        });
+        return size;
+    }
+
+    void close() {
+        synchronized (this) {
+            closed = true;
+            if (loop != null) {
+                loop.stopNow();
+            }
+        }
+        waiting.forEach(size -> size.complete(V3Error.STOPPED.result()));
+    }
+
+    private Result<Long> reclaimSpace() {
+        try {
+            data.backend().reclaimSpace();
+            return Result.of(data.diskBytes());
+        } catch (DiskFullException e) {
+            return V3Failures.noSpace(String.valueOf(e.getMessage())).result();
+        } catch (IllegalStateException replacedOrClosed) {
+            return V3Error.STOPPED.result();
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package io.muster.keyspace.server.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.raft.engine.Outbox;
+import io.muster.testing.Eventually;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MemoryWatchTest {
+    private record NoPeers() implements Outbox {
+        @Override
+        public boolean send(long to, ByteBuffer frame) {
+            return false;
+        }
+
+        @Override
+        public boolean isConnected(long to) {
+            return false;
+        }
+
+        @Override
+        public int versionOf(long member) {
+            return 0;
+        }
+    }
+
+    @Test
+    void oldV3EntriesAreCollectedLongBeforeTheHeapIsFull() {
+        var heap = new StatedHeap(4L << 30);
+        heap.holdGarbage(5);
+        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+            watch.start();
+            Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
+            assertEquals(0, heap.collections.get());
+
+            watch.appliedV3(200 << 20);
+
+            Eventually.await("a collection", () -> heap.collections.get() == 1);
+        }
+    }
+}

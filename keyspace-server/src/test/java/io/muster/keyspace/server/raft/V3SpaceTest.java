@@ -1,0 +1,42 @@
+package io.muster.keyspace.server.raft;
+
+import static io.muster.keyspace.server.raft.V3Writes.compact;
+import static io.muster.keyspace.server.raft.V3Writes.get;
+import static io.muster.keyspace.server.raft.V3Writes.ok;
+import static io.muster.keyspace.server.raft.V3Writes.put;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.testing.Eventually;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class V3SpaceTest {
+    /// The kept keys share their files with the replaced values, and no write follows the compaction.
+    @Test
+    void theSpaceOfCompactedHistoryReturnsWithoutDefragmentation(@TempDir Path root) {
+        byte[] bytes = new byte[600_000];
+        new Random(1).nextBytes(bytes);
+        String value = Base64.getEncoder().encodeToString(bytes);
+        String kept = value.substring(0, 1000);
+        try (TestCluster cluster = TestCluster.startStable(root, 1)) {
+            Member member = cluster.member(1);
+            long revision = 0;
+            for (int i = 0; i < 50; i++) {
+                put(member, "kept" + i, kept);
+                revision = put(member, "replaced", value);
+            }
+            assertTrue(member.v3().diskBytes() > 30_000_000);
+
+            ok(member.v3().propose(compact(revision)));
+
+            Eventually.await("the space", Duration.ofMinutes(2), member.v3()::diskBytes, size -> size < 2_000_000);
+            assertEquals(kept, get(member, "kept0"));
+            assertEquals(value, get(member, "replaced"));
+        }
+    }
+}
