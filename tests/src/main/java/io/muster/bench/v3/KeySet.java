@@ -27,6 +27,7 @@ public final class KeySet {
     private static final ByteString END = ByteString.copyFromUtf8("/bench0");
     private static final int FILL_CLIENTS = 8;
     private static final int FILL_BATCH = 100;
+    private static final int FILL_RETRIES = 1000;
 
     private final int valueBytes;
     private final SplittableRandom random = new SplittableRandom();
@@ -47,22 +48,25 @@ public final class KeySet {
     /// Writes every key once, in transactions of 100 puts.
     ///
     /// @param progress receives the number of keys written so far, after each transaction
-    /// @throws IllegalStateException if a transaction fails
+    /// @throws IllegalStateException if a transaction keeps failing
     public void fill(String url, IntConsumer progress) throws IOException {
         AtomicInteger sent = new AtomicInteger();
         AtomicInteger written = new AtomicInteger();
         class Filler implements Load.Client {
             private int from;
             private int to;
+            private int failures;
 
             @Override
             public @Nullable Message next() {
-                if (from < to) {
+                if (from == to) {
+                    from = sent.get();
+                    to = Math.min(revisions.length, from + FILL_BATCH);
+                    sent.set(to);
+                    failures = 0;
+                } else if (++failures > FILL_RETRIES) {
                     throw new IllegalStateException(url + " rejected a write after " + written + " keys");
                 }
-                from = sent.get();
-                to = Math.min(revisions.length, from + FILL_BATCH);
-                sent.set(to);
                 TxnRequest.Builder txn = TxnRequest.newBuilder();
                 for (int number = from; number < to; number++) {
                     txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(key(number))));
