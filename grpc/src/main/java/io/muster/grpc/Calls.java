@@ -115,7 +115,10 @@ final class Calls extends HandlerRegistry {
             case Services.Streaming<Q, A> streaming ->
                 ServerMethodDefinition.create(
                         descriptor(streaming.method(), MethodType.BIDI_STREAMING),
-                        handler(true, (call, caller) -> new StreamCall<>(call, caller, limits, streaming.server())));
+                        handler(
+                                true,
+                                (call, caller) -> new StreamCall<>(
+                                        call, caller, connection(call).streams(), limits, streaming.server())));
         };
     }
 

@@ -32,6 +32,10 @@ final class ConnectionGuard implements AutoCloseable {
         this.timer = channel.eventLoop().scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
     }
 
+    StreamGuard streams() {
+        return streams;
+    }
+
     void received(ByteBuf bytes) {
         frames.scan(bytes);
     }

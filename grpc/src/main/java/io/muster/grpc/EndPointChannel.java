@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.eclipse.jetty.io.EndPoint;
@@ -68,6 +69,11 @@ final class EndPointChannel extends AbstractChannel {
     /// Closes this channel after its connection. May be called on any thread.
     void connectionIsClosed() {
         onEventLoop(() -> unsafe().close(voidPromise()), () -> {});
+    }
+
+    /// The streams of a connection that has had input.
+    StreamGuard streams() {
+        return Objects.requireNonNull(guard).streams();
     }
 
     @Override

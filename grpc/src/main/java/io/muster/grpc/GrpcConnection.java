@@ -3,6 +3,7 @@ package io.muster.grpc;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -140,6 +141,11 @@ final class GrpcConnection extends AbstractConnection implements Connection.Upgr
         if (open != null) {
             var _ = open.close();
         }
+    }
+
+    /// For the connection's thread, once a call has begun.
+    StreamGuard streams() {
+        return Objects.requireNonNull(channel).streams();
     }
 
     Address address() {

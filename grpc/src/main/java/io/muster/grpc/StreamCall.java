@@ -1,10 +1,14 @@
 package io.muster.grpc;
 
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.muster.admission.Allowance;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /// A call with a stream both ways.
 ///
-/// gRPC reports only that it has sent everything. So it gets the messages in batches, and each batch counts against
-/// the response budget until then.
+/// Messages are encoded at once and written in batches, one batch at a time. Each counts against the response budget
+/// until the socket has accepted its batch.
 final class StreamCall<Q extends MessageLite, A extends MessageLite>
         extends ServerCall.Listener<Optional<EncodedRequest<Q>>> implements Stream.Answers<A>, Calls.Working {
     // What may wait for a client of a strict port, in addition to the batch that is being sent.
@@ -24,29 +28,36 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
 
     private static final long READY_BYTES = 64 << 10;
 
-    // The objects around a queued message.
-    private static final int OVERHEAD_BYTES = 384;
+    // The heap around a queued message.
+    private static final int OVERHEAD_BYTES = 32;
+
+    private static final int PREFIX_BYTES = 5;
 
     private final ServerCall<?, A> call;
     private final GrpcPort.Limits limits;
     private final Allowance output;
+    private final StreamWriter writer;
+    private final int id;
     private final Stream<Q> stream;
     private volatile @Nullable Runnable whenReady;
 
     // For the connection's thread.
     private CompletionStage<?> taken = CompletableFuture.completedFuture(null);
+    private boolean begun;
 
     // Guarded by this.
-    private List<A> waiting = new ArrayList<>();
+    private List<byte[]> waiting = new ArrayList<>();
     private long waitingBytes;
     private long batchBytes;
     private boolean congested;
-    private boolean begun;
+    private boolean scheduled;
     private boolean ended;
+    private @Nullable Runnable closing;
 
     StreamCall(
             ServerCall<?, A> call,
             GrpcCaller caller,
+            StreamGuard guard,
             GrpcPort.Limits limits,
             BiFunction<Stream.Answers<A>, GrpcCaller, Stream<Q>> server) {
         this.call = call;
@@ -55,7 +66,8 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
         if (!limits.policy().strict()) {
             output.leaveSpare();
         }
-        call.setOnReadyThreshold(1);
+        this.writer = guard.writer();
+        this.id = guard.newestStream();
         this.stream = server.apply(this, caller);
         call.request(1);
     }
@@ -105,22 +117,6 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
     }
 
     @Override
-    public void onReady() {
-        synchronized (this) {
-            sendIfDrained();
-            if (!congested || !isReady()) {
-                return;
-            }
-            congested = false;
-        }
-        // Not under the lock, because the task's owner calls send under a lock of its own.
-        Runnable task = whenReady;
-        if (task != null) {
-            task.run();
-        }
-    }
-
-    @Override
     public void onCancel() {
         end();
     }
@@ -135,19 +131,16 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
         if (ended) {
             return;
         }
-        // A message that cannot be encoded at once stays on the heap.
-        long bytes = limits.policy().strict() || call.isReady()
-                ? message.getSerializedSize()
-                : MessageSize.heapBytes(message);
+        int bytes = PREFIX_BYTES + message.getSerializedSize();
         if (limits.policy().strict() && waitingBytes > WAITING_BYTES_MAX) {
             abort("more than " + WAITING_BYTES_MAX + " bytes wait for this client; read what arrives, and call again");
-        } else if (!output.grow(bytes + OVERHEAD_BYTES)) {
+        } else if (!output.grow((long) bytes + OVERHEAD_BYTES)) {
             abort(output.refusal());
         } else {
-            waiting.add(message);
+            waiting.add(encode(message));
             waitingBytes += bytes;
             congested |= !isReady();
-            sendIfDrained();
+            scheduleWrite();
         }
     }
 
@@ -167,12 +160,8 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
             return;
         }
         ended = true;
-        sendWaiting();
-        if (refusal == null) {
-            call.close(Status.OK, new Metadata());
-        } else {
-            Calls.refuse(call, refusal);
-        }
+        closing = refusal == null ? () -> call.close(Status.OK, new Metadata()) : () -> Calls.refuse(call, refusal);
+        scheduleWrite();
     }
 
     @Override
@@ -180,27 +169,75 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
         refuse(new Refusal(Code.UNAVAILABLE, reason));
     }
 
-    private synchronized void sendIfDrained() {
-        if (call.isReady()) {
-            output.shrink(batchBytes);
-            batchBytes = 0;
-            sendWaiting();
+    private static byte[] encode(MessageLite message) {
+        int size = message.getSerializedSize();
+        byte[] bytes = new byte[PREFIX_BYTES + size];
+        ByteBuffer.wrap(bytes).putInt(1, size);
+        try {
+            message.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, size));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes;
+    }
+
+    private synchronized void scheduleWrite() {
+        if (!scheduled && (closing != null || (batchBytes == 0 && !waiting.isEmpty()))) {
+            scheduled = true;
+            writer.schedule(this::write);
         }
     }
 
-    private synchronized void sendWaiting() {
-        if (waiting.isEmpty()) {
-            return;
+    private void write() {
+        List<byte[]> batch;
+        long bytes;
+        Runnable close;
+        synchronized (this) {
+            if (!waiting.isEmpty() && !sendHeaders()) {
+                writer.schedule(this::write);
+                return;
+            }
+            scheduled = false;
+            batch = waiting;
+            bytes = waitingMemory();
+            batchBytes += bytes;
+            waiting = new ArrayList<>();
+            waitingBytes = 0;
+            close = closing;
+            closing = null;
         }
-        List<A> batch = waiting;
-        batchBytes += waitingMemory();
-        waiting = new ArrayList<>();
-        waitingBytes = 0;
+        if (!batch.isEmpty()) {
+            writer.write(id, batch, () -> written(bytes));
+        }
+        if (close != null) {
+            close.run();
+        }
+    }
+
+    /// Whether messages may follow. gRPC's library writes the headers in a later task.
+    private boolean sendHeaders() {
         if (!begun) {
             begun = true;
             call.sendHeaders(new Metadata());
         }
-        batch.forEach(call::sendMessage);
+        return !writer.awaitsHeaders(id);
+    }
+
+    private void written(long bytes) {
+        synchronized (this) {
+            output.shrink(bytes);
+            batchBytes -= bytes;
+            scheduleWrite();
+            if (!congested || !isReady()) {
+                return;
+            }
+            congested = false;
+        }
+        // Not under the lock, because the task's owner calls send under a lock of its own.
+        Runnable task = whenReady;
+        if (task != null) {
+            task.run();
+        }
     }
 
     private synchronized long waitingMemory() {
@@ -220,6 +257,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite>
 
     private synchronized void dropWaiting() {
         ended = true;
+        closing = null;
         output.shrink(waitingMemory());
         waiting = List.of();
         waitingBytes = 0;

@@ -31,6 +31,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
     private final GrpcPort.Limits limits;
     private final Calls calls;
     private final Map<Integer, StreamUsage> streams = new HashMap<>();
+    private final StreamWriter writer;
 
     private StreamGuard(
             Http2ConnectionHandler http2, ChannelHandlerContext context, GrpcPort.Limits limits, Calls calls) {
@@ -39,6 +40,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         this.context = context;
         this.limits = limits;
         this.calls = calls;
+        this.writer = new StreamWriter(http2, context);
     }
 
     /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
@@ -48,6 +50,15 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         http2.decoder().frameListener(guard);
         http2.connection().addListener(guard.new Endings());
         return guard;
+    }
+
+    StreamWriter writer() {
+        return writer;
+    }
+
+    /// The ID of the stream that the client has opened last. gRPC starts a call while it reads the headers.
+    int newestStream() {
+        return http2.connection().remote().lastStreamCreated();
     }
 
     // Netty's decoder turns the other overload into this one.

@@ -14,14 +14,17 @@ import io.grpc.MethodDescriptor;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
+import io.grpc.stub.ClientCalls;
 import io.muster.keyspace.fixture.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -144,6 +147,28 @@ class TransportTest {
         }
     }
 
+    @Test
+    void streamsOfOneConnectionEndAfterTheirOwnMessages() throws Exception {
+        ManagedChannel channel = channel(1 << 12);
+        List<Iterator<BytesValue>> calls = new ArrayList<>();
+        List<TestPort.Served> servers = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(TestPort.TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            calls.add(ClientCalls.blockingServerStreamingCall(channel.newCall(streamMethod(), options), message(1)));
+            servers.add(port.nextStream());
+        }
+        List<List<BytesValue>> bursts = List.of(burst(), List.of(), burst());
+        for (int i = 0; i < servers.size(); i++) {
+            bursts.get(i).forEach(servers.get(i).responses()::send);
+            servers.get(i).responses().finish(null);
+        }
+        for (int i = 0; i < calls.size(); i++) {
+            List<BytesValue> messages = new ArrayList<>();
+            calls.get(i).forEachRemaining(messages::add);
+            assertEquals(bursts.get(i), messages, "stream " + i);
+        }
+    }
+
     private void receive(ClientCall<BytesValue, BytesValue> call, List<BytesValue> burst) throws InterruptedException {
         int requested = 0;
         for (int i = 0; i < burst.size(); i++) {
@@ -156,7 +181,7 @@ class TransportTest {
         }
     }
 
-    private ClientCall<BytesValue, BytesValue> call(int window) throws Exception {
+    private ManagedChannel channel(int window) throws Exception {
         Path ca = directory.resolve("ca.pem");
         CA.write(ca);
         ChannelCredentials credentials = tls
@@ -166,13 +191,19 @@ class TransportTest {
                 .flowControlWindow(window)
                 .build();
         channels.add(channel);
+        return channel;
+    }
+
+    private static MethodDescriptor<BytesValue, BytesValue> streamMethod() {
         MethodDescriptor.Marshaller<BytesValue> bytes = ProtoLiteUtils.marshaller(BytesValue.getDefaultInstance());
-        ClientCall<BytesValue, BytesValue> call = channel.newCall(
-                MethodDescriptor.newBuilder(bytes, bytes)
-                        .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                        .setFullMethodName(TestPort.STREAM.name())
-                        .build(),
-                CallOptions.DEFAULT);
+        return MethodDescriptor.newBuilder(bytes, bytes)
+                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                .setFullMethodName(TestPort.STREAM.name())
+                .build();
+    }
+
+    private ClientCall<BytesValue, BytesValue> call(int window) throws Exception {
+        ClientCall<BytesValue, BytesValue> call = channel(window).newCall(streamMethod(), CallOptions.DEFAULT);
         call.start(
                 new ClientCall.Listener<>() {
                     @Override

@@ -1,0 +1,70 @@
+package io.muster.grpc;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+
+/// Writes the messages of one connection's streaming calls, many at once. gRPC's library would take a buffer, a
+/// command and a promise for each message, which costs several times as much as everything else about a watch event.
+final class StreamWriter {
+    private final Http2ConnectionHandler http2;
+    private final ChannelHandlerContext context;
+
+    // Guarded by this.
+    private List<Runnable> turns = new ArrayList<>();
+
+    StreamWriter(Http2ConnectionHandler http2, ChannelHandlerContext context) {
+        this.http2 = http2;
+        this.context = context;
+    }
+
+    /// Runs a task on the connection's thread. All tasks that wait together share one flush. For any thread.
+    void schedule(Runnable turn) {
+        synchronized (this) {
+            turns.add(turn);
+            if (turns.size() > 1) {
+                return;
+            }
+        }
+        try {
+            context.executor().execute(this::runTurns);
+        } catch (RejectedExecutionException e) {
+            // The server has stopped.
+        }
+    }
+
+    /// Whether a stream is open and its response headers are not written yet. For a task of [#schedule].
+    boolean awaitsHeaders(int id) {
+        Http2Stream stream = http2.connection().stream(id);
+        return stream != null && !stream.isHeadersSent() && !stream.isResetSent();
+    }
+
+    /// Writes messages, each with its gRPC prefix. For a task of [#schedule].
+    ///
+    /// @param done runs when the socket has accepted them, or the stream has ended
+    void write(int id, List<byte[]> messages, Runnable done) {
+        int bytes = 0;
+        for (byte[] message : messages) {
+            bytes += message.length;
+        }
+        ByteBuf data = context.alloc().ioBuffer(bytes);
+        messages.forEach(data::writeBytes);
+        var _ = http2.encoder()
+                .writeData(context, id, data, 0, false, context.newPromise())
+                .addListener(_ -> done.run());
+    }
+
+    private void runTurns() {
+        List<Runnable> due;
+        synchronized (this) {
+            due = turns;
+            turns = new ArrayList<>();
+        }
+        due.forEach(Runnable::run);
+        context.channel().flush();
+    }
+}
