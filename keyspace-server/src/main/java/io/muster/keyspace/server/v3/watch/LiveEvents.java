@@ -24,6 +24,12 @@ final class LiveEvents {
     /// Up to this backlog each revision has its own response, as in etcd. Beyond it, fewer responses help to keep up.
     private static final int SMALL_BACKLOG = 16;
 
+    /// Revisions for more watches share responses in any backlog, because each response costs as much as many events.
+    private static final int SMALL_AUDIENCE = 64;
+
+    /// The size of those responses, all of which are in memory at once.
+    private static final int LARGE_AUDIENCE_BYTES = 16 << 10;
+
     private static final int RECENT_BYTES = 1 << 20;
 
     /// Events times the distinct ranges that contain them. Beyond it, watches read them from the store, one by one.
@@ -45,6 +51,9 @@ final class LiveEvents {
     private long matchCount;
 
     private long matchedAfter;
+
+    /// The number of watches that those matches are for.
+    private long audience;
 
     LiveEvents(V3Context context, GapScan gaps) {
         this.gaps = gaps;
@@ -69,14 +78,13 @@ final class LiveEvents {
     }
 
     void dispatch(RevisionInbox.Batch batch) {
-        long maxBytes = batch.revisions().size() > SMALL_BACKLOG ? RESPONSE_BYTES : 0;
         Map<Group<V3Watch>, List<Event>> matches = new LinkedHashMap<>();
         long bytes = 0;
         for (Revision next : batch.revisions()) {
             if (next.number() <= revision) {
                 continue;
             }
-            if (bytes > maxBytes || next.number() > revision + 1) {
+            if (bytes > responseBytes(batch) || next.number() > revision + 1) {
                 deliver(matches);
                 bytes = 0;
                 skipTo(next.number() - 1);
@@ -132,15 +140,25 @@ final class LiveEvents {
         return new EventPage(found.reversed(), Math.max(from, revision + 1), 0);
     }
 
+    private long responseBytes(RevisionInbox.Batch batch) {
+        if (batch.revisions().size() > SMALL_BACKLOG) {
+            return RESPONSE_BYTES;
+        }
+        return audience > SMALL_AUDIENCE ? LARGE_AUDIENCE_BYTES : 0;
+    }
+
     /// False if there are too many matches.
     private boolean match(Revision next, Map<Group<V3Watch>, List<Event>> matches) {
         if (matches.isEmpty()) {
             matchCount = 0;
+            audience = 0;
             matchedAfter = revision;
         }
         for (Event event : next.events()) {
             index.visit(event.getKv().getKey(), group -> {
-                matches.computeIfAbsent(group, _ -> new ArrayList<>()).add(event);
+                List<Event> events = matches.computeIfAbsent(group, _ -> new ArrayList<>());
+                audience += events.isEmpty() ? group.members().size() : 0;
+                events.add(event);
                 matchCount++;
             });
             if (matchCount > MAX_MATCHES) {

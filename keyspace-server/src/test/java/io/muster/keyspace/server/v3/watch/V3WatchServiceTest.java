@@ -15,6 +15,7 @@ import io.muster.mvcc.api.V3Error;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class V3WatchServiceTest {
@@ -38,6 +39,23 @@ class V3WatchServiceTest {
         client.put("bb", "v");
         member.delete("b", "c");
         expect("1@6 bb=6", "1@7 -b=7 -bb=7");
+    }
+
+    @Test
+    void waitingRevisionsShareAResponseOnlyIfManyWatchesGetThem() {
+        Watching crowd = new Watching(client);
+        IntStream.range(0, 100).forEach(_ -> crowd.create(key("popular")));
+        crowd.skip();
+        watching.create(key("a")).skip();
+        member.loopPaused = true;
+        List.of("a", "a", "popular", "popular").forEach(key -> client.put(key, "v"));
+        member.loopPaused = false;
+        expect("0@2 a=2", "0@3 a=3");
+        assertEquals(
+                IntStream.range(0, 100)
+                        .mapToObj(id -> id + "@5 popular=4 popular=5")
+                        .toList(),
+                crowd.received());
     }
 
     @Test
