@@ -100,7 +100,7 @@ public final class ServerTls {
                 if (connector.getProtocols().contains("h2c")) {
                     engine.setHandshakeApplicationProtocolSelector((_, offered) -> protocol(offered));
                 }
-                return super.newSslConnection(connector, endPoint, engine);
+                return new CoalescingConnection(this, connector, endPoint, engine);
             }
         };
         connections.addBean(new SslHandshakeListener() {
