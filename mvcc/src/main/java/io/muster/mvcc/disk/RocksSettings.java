@@ -51,12 +51,14 @@ final class RocksSettings implements AutoCloseable {
                 .setCreateMissingColumnFamilies(mode == Database.Mode.CREATE)
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
-                .setDbWriteBufferSize(48 * MIB)
+                .setDbWriteBufferSize(64 * MIB)
                 // one flush and two compactions, so that a manual compaction does not stall writes
                 .setMaxBackgroundJobs(3)
                 // a reader keeps every file open, because a writer may delete it
                 .setMaxOpenFiles(mode == Database.Mode.READ ? -1 : MAX_OPEN_FILES)
                 .setMaxFileOpeningThreads(1)
+                // a scan reads each blob file in order, and needs the kernel's read-ahead
+                .setAdviseRandomOnOpen(false)
                 // closing a cursor must not wait for files to be deleted
                 .setAvoidUnnecessaryBlockingIO(true)
                 // the Raft log's fsync must not queue behind a whole file
@@ -97,9 +99,10 @@ final class RocksSettings implements AutoCloseable {
             return new ColumnFamilyOptions(options)
                     .setTableFormatConfig(files)
                     .setCompressionType(CompressionType.LZ4_COMPRESSION)
-                    .setWriteBufferSize(16 * MIB)
+                    // A snapshot flushes after 16 MiB of log. A buffer of that size would add a flush just before.
+                    .setWriteBufferSize(24 * MIB)
                     .setMaxWriteBufferNumber(3)
-                    .setMemtablePrefixBloomSizeRatio(filter == null ? 0 : 0.005)
+                    .setMemtablePrefixBloomSizeRatio(filter == null ? 0 : 0.004)
                     .setMemtableWholeKeyFiltering(filter != null)
                     .setArenaBlockSize(MIB / 16)
                     .setTargetFileSizeBase(32 * MIB)

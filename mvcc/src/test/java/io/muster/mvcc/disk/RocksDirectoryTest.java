@@ -2,6 +2,7 @@ package io.muster.mvcc.disk;
 
 import static io.muster.mvcc.backend.HexRows.bytes;
 import static io.muster.mvcc.backend.HexRows.put;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -19,6 +20,7 @@ import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -43,6 +45,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
 
 class RocksDirectoryTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -121,7 +128,7 @@ class RocksDirectoryTest {
     @Test
     void anAutomaticFlushCoversAllTables() {
         Backend backend = directory.current();
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 30; i++) {
             backend.write(List.of(
                     new Mutation(Table.VALUES, key(i), new byte[1 << 20]),
                     new Mutation(Table.META, key(0), key(i + 1))));
@@ -183,6 +190,30 @@ class RocksDirectoryTest {
         backend.write(deletions.subList(10, 40));
         backend.flush();
         Eventually.await("the space", LIMIT, backend::diskBytes, size -> size < 500_000);
+    }
+
+    @Test
+    void readsAStoreThatHasLargeValuesInItsTables() throws IOException, RocksDBException {
+        byte[] value = new byte[1000];
+        new Random(1).nextBytes(value);
+        NativeLibrary.load();
+        Path store = Files.createDirectories(root.resolve("store-1"));
+        try (var options = new Options().setCreateIfMissing(true);
+                var flush = new FlushOptions();
+                var db = RocksDB.open(options, store.toString())) {
+            for (String name : List.of("meta", "latest", "versions", "values", "revisions", "leases", "auth")) {
+                try (var table =
+                        db.createColumnFamily(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII)))) {
+                    db.put(table, key(1), value);
+                    db.flush(flush, table);
+                }
+            }
+        }
+
+        assertArrayEquals(value, directory.current().get(Table.VALUES, key(1)));
+        directory.current().write(List.of(new Mutation(Table.VALUES, key(2), value)));
+        directory.current().reclaimSpace();
+        assertArrayEquals(value, directory.current().get(Table.VALUES, key(1)));
     }
 
     @Test
