@@ -53,7 +53,9 @@ public final class Etcdctl {
     }
 
     public static void main(String[] args) {
-        prepareNumbers();
+        if (!"3".equals(System.getenv("ETCDCTL_API"))) {
+            prepareNumbers();
+        }
         StandardOutput output = StandardOutput.install(false);
         PrintStream err = stream(FileDescriptor.err);
         int code = run(List.of(args), System.getenv(), System.in, System.out, err, true);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.TestAuthority;
+import io.muster.keyspace.fixture.TestExtensions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -107,7 +108,7 @@ class V3AccessTest {
         Path certificate = directory.resolve("node.pem");
         Path key = directory.resolve("node.key");
         authority.write(ca);
-        authority.issue("node", "EC").write(certificate, key, true);
+        authority.issue("node", "EC", TestExtensions.names("127.0.0.1")).write(certificate, key, true);
         try (LiveMember member = new LiveMember(
                 directory.resolve("data"),
                 "--cert-file=" + certificate,
@@ -121,6 +122,10 @@ class V3AccessTest {
             assertEquals("a\n1\n", member.ok("get a --insecure-skip-tls-verify " + identity));
             CommandLine untrusted = member.run("del a --command-timeout=1ms --dial-timeout=1s " + identity);
             assertEquals(1, untrusted.exitCode(), untrusted.err());
+            String otherName = " --endpoints " + bare.replace("127.0.0.1", "localhost");
+            CommandLine misnamed = member.run(
+                    "snapshot save " + directory.resolve("copy") + " --cacert " + ca + otherName + " " + identity);
+            assertTrue(misnamed.err().contains("not localhost"), misnamed.err());
         }
     }
 }

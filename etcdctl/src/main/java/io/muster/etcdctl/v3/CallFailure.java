@@ -84,7 +84,7 @@ public final class CallFailure extends Exception {
         return (stage == Stage.CALL || stage == Stage.WRITE)
                 && !wantsOtherMember()
                 && !is("etcdserver: unhealthy cluster")
-                && (isTransient() || code == Code.INTERNAL || isBrokenConnection());
+                && (isTransient() || code == Code.INTERNAL);
     }
 
     /// Whether the member speaks no gRPC, has v3 turned off, or lacks the method.
@@ -105,11 +105,6 @@ public final class CallFailure extends Exception {
     /// Whether the same call may succeed later.
     boolean isTransient() {
         return code == Code.UNAVAILABLE || code == Code.DEADLINE_EXCEEDED || code == Code.CANCELLED;
-    }
-
-    // gRPC also reports some broken connections as UNKNOWN.
-    private boolean isBrokenConnection() {
-        return code == Code.UNKNOWN && (text().endsWith("desc = ") || text().endsWith("channel closed"));
     }
 
     boolean isUnreachable() {

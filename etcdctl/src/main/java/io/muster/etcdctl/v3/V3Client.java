@@ -16,8 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /// A client of the v3 API, with login and failover. Thread-safe.
@@ -106,7 +104,7 @@ public final class V3Client implements AutoCloseable {
         String login = token(timeout, patient);
         Link link = members.connect(Deadline.in(timeout.plus(options.dialTimeout())), patient);
         options.debug(name(request) + " to " + link.url());
-        var call = link.connected().open(request, new V3Channel.Options(login, needsLeader(request), timeout));
+        var call = link.channel().open(request, new V3Channel.Options(login, needsLeader(request), timeout));
         return new V3Stream<>(call, type, () -> members.abandon(link));
     }
 
@@ -123,7 +121,7 @@ public final class V3Client implements AutoCloseable {
             // A member that is cut off from the others must leave time to try them.
             boolean requireLeader = members.size() > 1 && needsLeader(request);
 
-            Reply reply = await(link.connected().call(request, new V3Channel.Options(login, requireLeader, left(end))));
+            Reply reply = link.channel().call(request, new V3Channel.Options(login, requireLeader, left(end)));
             if (reply instanceof Reply.Response response) {
                 return response.message();
             }
@@ -185,13 +183,5 @@ public final class V3Client implements AutoCloseable {
 
     private static String name(Message request) {
         return request.getClass().getSimpleName();
-    }
-
-    private static Reply await(CompletableFuture<Reply> reply) throws InterruptedException {
-        try {
-            return reply.get();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e);
-        }
     }
 }

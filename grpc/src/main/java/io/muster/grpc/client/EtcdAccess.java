@@ -33,7 +33,7 @@ public record EtcdAccess(
     ///
     /// @param connect for a connection
     /// @param answer for the answer to a call; watches have no limit
-    /// @param silence until a silent connection is pinged; gRPC waits at least 10 seconds
+    /// @param silence until a silent connection is pinged; at least 10 seconds are used
     /// @param ping for the answer to a ping, before the connection counts as lost
     public record Limits(Duration connect, Duration answer, Duration silence, Duration ping) {}
 }

@@ -1,20 +1,13 @@
 package io.muster.grpc.client;
 
-import com.google.protobuf.MessageLite;
-import io.grpc.CallOptions;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
-import io.grpc.StatusException;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.ClientCalls;
+import com.google.protobuf.Message;
 import io.muster.grpc.Code;
 import io.muster.grpc.GrpcReply;
 import io.muster.grpc.Refusal;
-import io.muster.grpc.v3.AuthGrpc;
+import io.muster.grpc.client.V3Channel.Reply;
+import io.muster.grpc.client.V3Channel.Unreachable;
 import io.muster.grpc.v3.AuthenticateRequest;
 import io.muster.grpc.v3.AuthenticateResponse;
-import io.muster.grpc.v3.KVGrpc;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
@@ -22,16 +15,12 @@ import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.grpc.v3.WatchCreateRequest;
-import io.muster.grpc.v3.WatchGrpc;
 import io.muster.grpc.v3.WatchRequest;
-import io.muster.grpc.v3.WatchResponse;
-import java.net.ConnectException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A client of any etcd that speaks gRPC. May be used from any thread.
@@ -44,58 +33,52 @@ public final class EtcdClient implements AutoCloseable {
     private static final String OUTDATED = "revision of auth store is old";
 
     private final EtcdAccess access;
-    private final List<EtcdRoute> routes;
+    private final List<V3Channel> routes;
     private final AtomicInteger preferred = new AtomicInteger();
     // Null before the first login.
     private volatile @Nullable String token;
 
-    private record Call<Q extends MessageLite, A extends MessageLite>(
-            MethodDescriptor<Q, A> method, Q question, boolean repeatable) {}
+    private record Call<A>(Message question, Class<A> answer, boolean repeatable) {}
 
     public EtcdClient(EtcdAccess access) {
         this.access = access;
         this.routes = access.endpoints().stream()
-                .map(endpoint -> new EtcdRoute(endpoint, access))
+                .map(endpoint -> new V3Channel(access, endpoint))
                 .toList();
     }
 
     public CompletableFuture<GrpcReply<RangeResponse>> range(RangeRequest question) {
-        return begin(new Call<>(KVGrpc.getRangeMethod(), question, true));
+        return begin(new Call<>(question, RangeResponse.class, true));
     }
 
     public CompletableFuture<GrpcReply<PutResponse>> put(PutRequest question) {
-        return begin(new Call<>(KVGrpc.getPutMethod(), question, false));
+        return begin(new Call<>(question, PutResponse.class, false));
     }
 
     public CompletableFuture<GrpcReply<TxnResponse>> txn(TxnRequest question) {
-        return begin(new Call<>(KVGrpc.getTxnMethod(), question, false));
+        return begin(new Call<>(question, TxnResponse.class, false));
     }
 
     /// Begins a watch, whose first answer tells whether it was accepted.
     public WatchCall watch(WatchCreateRequest question) throws InterruptedException {
         // No error tells a watch that its token is outdated.
         String login = access.login() == null ? "" : logIn() instanceof GrpcReply.Answer<String> a ? a.message() : "";
-        EtcdRoute route = routes.get(preferred.get());
-        BlockingClientCall<WatchRequest, WatchResponse> call = ClientCalls.blockingBidiStreamingCall(
-                route.channel(login), WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
-        try {
-            call.write(WatchRequest.newBuilder().setCreateRequest(question).build());
-        } catch (StatusException e) {
-            // the first answer tells
-        }
-        return new WatchCall(call, e -> refused(route, e.getStatus()));
+        V3Channel route = routes.get(preferred.get());
+        WatchRequest request =
+                WatchRequest.newBuilder().setCreateRequest(question).build();
+        return new WatchCall(route.open(request, options(login)), end -> refused(route, end));
     }
 
     @Override
     public void close() {
-        routes.forEach(EtcdRoute::close);
+        routes.forEach(V3Channel::close);
     }
 
-    private <Q extends MessageLite, A extends MessageLite> CompletableFuture<GrpcReply<A>> begin(Call<Q, A> call) {
+    private <A> CompletableFuture<GrpcReply<A>> begin(Call<A> call) {
         return CompletableFuture.supplyAsync(() -> ask(call), Thread.ofVirtual().name("etcd call")::start);
     }
 
-    private <Q extends MessageLite, A extends MessageLite> GrpcReply<A> ask(Call<Q, A> call) {
+    private <A> GrpcReply<A> ask(Call<A> call) {
         if (access.login() == null) {
             return ask(call, "");
         }
@@ -118,7 +101,7 @@ public final class EtcdClient implements AutoCloseable {
                 .setName(login.name())
                 .setPassword(login.password())
                 .build();
-        return switch (ask(new Call<>(AuthGrpc.getAuthenticateMethod(), question, true), "")) {
+        return switch (ask(new Call<>(question, AuthenticateResponse.class, true), "")) {
             case GrpcReply.Answer<AuthenticateResponse> answer ->
                 remember(answer.message().getToken());
             case GrpcReply.Refused<AuthenticateResponse> refused
@@ -136,47 +119,46 @@ public final class EtcdClient implements AutoCloseable {
         return refusal.code() == Code.UNAUTHENTICATED || refusal.text().endsWith(OUTDATED);
     }
 
-    private <Q extends MessageLite, A extends MessageLite> GrpcReply<A> ask(Call<Q, A> call, String login) {
+    private <A> GrpcReply<A> ask(Call<A> call, String login) {
         int first = preferred.get();
         for (int i = 1; ; i++) {
-            EtcdRoute route = routes.get((first + i - 1) % routes.size());
+            V3Channel route = routes.get((first + i - 1) % routes.size());
+            Optional<Unreachable> unreachable;
+            Reply reply;
             try {
-                return GrpcReply.of(ClientCalls.blockingUnaryCall(
-                        route.channel(login), call.method(), route.options(), call.question()));
-            } catch (StatusRuntimeException e) {
-                GrpcReply.Refused<A> refused = refused(route, e.getStatus());
-                boolean answered = refused.refusal().code() != Code.UNAVAILABLE;
-                if (answered || i == routes.size() || !(call.repeatable() || neverArrived(e))) {
-                    return refused;
-                }
+                unreachable = route.connect(access.limits().answer());
+                reply = unreachable.isPresent()
+                        ? new Reply.Status("UNAVAILABLE", unreachable.get().reason())
+                        : route.call(call.question(), options(login));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return GrpcReply.refuse(Code.CANCELLED, "interrupted");
+            }
+            if (reply instanceof Reply.Response(var message)) {
+                return GrpcReply.of(call.answer().cast(message));
+            }
+            GrpcReply.Refused<A> refused = refused(route, (Reply.Status) reply);
+            boolean answered = refused.refusal().code() != Code.UNAVAILABLE;
+            if (answered || i == routes.size() || !(call.repeatable() || unreachable.isPresent())) {
+                return refused;
             }
         }
     }
 
-    private <A> GrpcReply.Refused<A> refused(EtcdRoute route, Status status) {
-        String text = Objects.requireNonNullElse(status.getDescription(), "");
-        for (Code code : Code.values()) {
-            if (code != Code.UNAVAILABLE && code.name().equals(status.getCode().name())) {
-                return new GrpcReply.Refused<>(new Refusal(code, text));
-            }
+    private V3Channel.Options options(String login) {
+        return new V3Channel.Options(login, false, access.limits().answer());
+    }
+
+    private <A> GrpcReply.Refused<A> refused(V3Channel route, Reply.Status status) {
+        Code code = Code.valueOf(status.code());
+        if (code != Code.UNAVAILABLE) {
+            return new GrpcReply.Refused<>(new Refusal(code, status.text()));
         }
         int now = preferred.get();
         if (routes.get(now) == route) {
             preferred.compareAndSet(now, (now + 1) % routes.size());
         }
-        String reason = causes(status.getCause())
-                .map(Throwable::getMessage)
-                .filter(Objects::nonNull)
-                .reduce(text, (_, deeper) -> deeper);
         return new GrpcReply.Refused<>(
-                new Refusal(Code.UNAVAILABLE, "no answer from " + route.endpoint() + ": " + reason));
-    }
-
-    private static boolean neverArrived(StatusRuntimeException e) {
-        return causes(e).anyMatch(cause -> cause instanceof ConnectException || cause instanceof UnknownHostException);
-    }
-
-    private static Stream<Throwable> causes(@Nullable Throwable fault) {
-        return Stream.iterate(fault, Objects::nonNull, Throwable::getCause);
+                new Refusal(Code.UNAVAILABLE, "no answer from " + route.endpoint() + ": " + status.text()));
     }
 }

@@ -1,26 +1,30 @@
 package io.muster.grpc.client;
 
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.MethodDescriptor;
-import io.grpc.stub.BlockingClientCall;
-import io.grpc.stub.ClientCalls;
-import io.grpc.stub.StreamObserver;
+import io.muster.etcdctl.http.Deadline;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /// A connection to one member, for any method of the v3 API. Unlike [EtcdClient] it repeats nothing, and reports
 /// errors as they arrive. May be used from any thread.
 public final class V3Channel implements AutoCloseable {
-    private final EtcdRoute route;
-    private final Duration timeout;
+    // The largest number in a grpc-timeout header.
+    private static final long MAX_TIMEOUT = 99_999_999;
+
+    private static final Unreachable CLOSED = new Unreachable("the channel is closed", false);
+
+    private final EtcdAccess access;
+    private final URI endpoint;
+
+    // Guarded by this. The last one takes new calls; earlier ones finish theirs after a GOAWAY.
+    private final List<CallMultiplexer> connections = new ArrayList<>();
+    private boolean closed;
 
     /// The result of a call.
     public sealed interface Reply {
@@ -45,53 +49,25 @@ public final class V3Channel implements AutoCloseable {
     public record Unreachable(String reason, boolean accepted) {}
 
     /// A streaming call. One thread may write while another reads.
-    public static final class Call implements AutoCloseable {
-        private final BlockingClientCall<Message, Message> call;
-        private final Duration sendTimeout;
-        private boolean timedOut;
-
-        private Call(BlockingClientCall<Message, Message> call, Duration sendTimeout) {
-            this.call = call;
-            this.sendTimeout = sendTimeout;
-        }
-
+    public interface Call extends AutoCloseable {
         /// Sends a request. If the call has ended, or the member takes nothing in time, [#next] reports why.
-        public void send(Message request) throws InterruptedException {
-            if (timedOut) {
-                return;
-            }
-            try {
-                call.write(request, sendTimeout.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (TimeoutException e) {
-                timedOut = true;
-                call.cancel("the member takes no requests", e);
-            } catch (io.grpc.StatusException e) {
-                // Reported by the next read.
-            }
-        }
+        void send(Message request) throws InterruptedException;
 
         /// Waits for the next reply; empty after the timeout.
-        public Optional<Reply> next(Duration timeout) throws InterruptedException {
-            try {
-                Message response = call.read(timeout.toMillis(), TimeUnit.MILLISECONDS);
-                return Optional.of(response == null ? new Reply.Status("OK", "") : new Reply.Response(response));
-            } catch (io.grpc.StatusException e) {
-                return Optional.of(status(e));
-            } catch (TimeoutException e) {
-                return Optional.empty();
-            }
-        }
+        Optional<Reply> next(Duration timeout) throws InterruptedException;
 
         @Override
-        public void close() {
-            call.cancel("closed by the client", null);
-        }
+        void close();
     }
 
     /// Connects to the first endpoint at the first call, without logging in.
     public V3Channel(EtcdAccess access) {
-        this.route = new EtcdRoute(access.endpoints().getFirst(), access);
-        this.timeout = access.limits().answer();
+        this(access, access.endpoints().getFirst());
+    }
+
+    V3Channel(EtcdAccess access, URI endpoint) {
+        this.access = access;
+        this.endpoint = endpoint;
     }
 
     /// A channel without TLS.
@@ -112,70 +88,112 @@ public final class V3Channel implements AutoCloseable {
     ///
     /// @return empty once the connection is ready
     public Optional<Unreachable> connect(Duration timeout) throws InterruptedException {
-        return route.connect(timeout);
+        return connection().awaitReady(Deadline.in(timeout));
     }
 
-    /// Calls the unary method that takes this type of request. The future never completes exceptionally.
+    /// Calls the unary method that takes this type of request, on another thread.
     public CompletableFuture<Reply> call(Message request) {
-        return call(request, new Options("", false, timeout));
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return call(request, defaults());
+                    } catch (InterruptedException e) {
+                        return new Reply.Status("CANCELLED", "interrupted");
+                    }
+                },
+                Thread::startVirtualThread);
     }
 
-    /// The same with other settings. For a streaming method, the reply is its first response.
-    public CompletableFuture<Reply> call(Message request, Options options) {
-        CallOptions deadline = CallOptions.DEFAULT.withDeadlineAfter(options.timeout());
-        var reply = new CompletableFuture<Reply>();
-        ClientCalls.asyncUnaryCall(
-                channel(options).newCall(RequestMethods.of(request), deadline), request, new StreamObserver<>() {
-                    @Override
-                    public void onNext(Message response) {
-                        reply.complete(new Reply.Response(response));
-                    }
-
-                    @Override
-                    public void onError(Throwable fault) {
-                        reply.complete(status(fault));
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        reply.complete(new Reply.Status("INTERNAL", "the call ended without a response"));
-                    }
-                });
-        return reply;
+    /// Calls that method and waits. For a streaming method, the reply is its first response.
+    public Reply call(Message request, Options options) throws InterruptedException {
+        Deadline end = Deadline.in(options.timeout());
+        try (OutgoingCall call = begin(request, options, true, end)) {
+            Reply reply = call.next(end).orElse(CallStatus.TIMEOUT);
+            if (reply instanceof Reply.Status status) {
+                return switch (status.code()) {
+                    case "OK" -> new Reply.Status("INTERNAL", "the call ended without a response");
+                    // Members reset a call at its deadline.
+                    case "CANCELLED" -> end.hasPassed() ? CallStatus.TIMEOUT : status;
+                    default -> status;
+                };
+            }
+            if (!RequestMethod.of(request).streamsRequests()) {
+                // Closing before the status arrives would reset the stream, and servers limit the rate of resets.
+                var _ = call.next(end);
+            }
+            return reply;
+        }
     }
 
     /// Opens the Watch or LeaseKeepAlive stream, and sends its first request.
     public Call open(Message request) throws InterruptedException {
-        return open(request, new Options("", false, timeout));
+        return open(request, defaults());
     }
 
     /// The same with other settings, and also for the Snapshot stream.
     public Call open(Message request, Options options) throws InterruptedException {
-        var method = RequestMethods.of(request);
-        // A blocking write waits for onReady, which gRPC only reports on calls that stream their requests.
-        var streaming = method.toBuilder()
-                .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-                .build();
-        var stream = ClientCalls.blockingBidiStreamingCall(channel(options), streaming, CallOptions.DEFAULT);
-        Call call = new Call(stream, options.timeout());
-        call.send(request);
-        if (method.getType().clientSendsOneMessage() && !call.timedOut) {
-            stream.halfClose();
-        }
-        return call;
+        return begin(request, options, false, Deadline.in(options.timeout()));
     }
 
     @Override
-    public void close() {
-        route.close();
+    public synchronized void close() {
+        closed = true;
+        for (CallMultiplexer connection : connections) {
+            connection.lost(CLOSED);
+        }
     }
 
-    private Channel channel(Options options) {
-        return route.channel(options.token(), options.requireLeader());
+    URI endpoint() {
+        return endpoint;
     }
 
-    private static Reply status(Throwable fault) {
-        io.grpc.Status status = io.grpc.Status.fromThrowable(fault);
-        return new Reply.Status(status.getCode().name(), Objects.requireNonNullElse(status.getDescription(), ""));
+    private Options defaults() {
+        return new Options("", false, access.limits().answer());
+    }
+
+    private OutgoingCall begin(Message request, Options options, boolean unary, Deadline end)
+            throws InterruptedException {
+        RequestMethod method = RequestMethod.of(request);
+        CallMultiplexer connection = connection();
+        OutgoingCall call = new OutgoingCall(connection, method.response(), options.timeout());
+        connection.begin(call, headers(method, options, unary), end);
+        call.send(request, unary || !method.streamsRequests(), end);
+        return call;
+    }
+
+    private ByteBuffer headers(RequestMethod method, Options options, boolean unary) {
+        List<String> fields = new ArrayList<>();
+        Collections.addAll(fields, ":method", "POST", ":scheme", endpoint.getScheme(), ":path", method.path());
+        String authority = endpoint.getRawAuthority();
+        Collections.addAll(fields, ":authority", authority.substring(authority.indexOf('@') + 1));
+        Collections.addAll(fields, "content-type", "application/grpc", "te", "trailers");
+        if (unary) {
+            long millis = options.timeout().toMillis() + 1;
+            String timeout = millis <= MAX_TIMEOUT ? millis + "m" : Math.min(millis / 1000 + 1, MAX_TIMEOUT) + "S";
+            Collections.addAll(fields, "grpc-timeout", timeout);
+        }
+        if (!options.token().isEmpty()) {
+            Collections.addAll(fields, "token", options.token());
+        }
+        if (options.requireLeader()) {
+            Collections.addAll(fields, "hasleader", "true");
+        }
+        return HeaderCodec.encode(fields);
+    }
+
+    private synchronized CallMultiplexer connection() {
+        if (connections.isEmpty() || !(closed || connections.getLast().takesCalls())) {
+            CallMultiplexer next = new CallMultiplexer(access.limits());
+            if (closed) {
+                next.lost(CLOSED);
+            } else {
+                next.connect(
+                        endpoint,
+                        "https".equals(endpoint.getScheme()) ? access.tls().get() : null);
+            }
+            connections.removeIf(CallMultiplexer::isClosed);
+            connections.add(next);
+        }
+        return connections.getLast();
     }
 }

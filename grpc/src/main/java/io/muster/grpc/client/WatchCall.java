@@ -1,39 +1,36 @@
 package io.muster.grpc.client;
 
-import io.grpc.StatusException;
-import io.grpc.stub.BlockingClientCall;
 import io.muster.grpc.Code;
 import io.muster.grpc.GrpcReply;
-import io.muster.grpc.v3.WatchRequest;
+import io.muster.grpc.client.V3Channel.Reply;
 import io.muster.grpc.v3.WatchResponse;
+import java.time.Duration;
 import java.util.function.Function;
 
 /// A watch at an etcd. One thread reads it; any may close it.
 public final class WatchCall implements AutoCloseable {
-    private final BlockingClientCall<WatchRequest, WatchResponse> call;
-    private final Function<StatusException, GrpcReply<WatchResponse>> onEnd;
+    private static final Duration FOREVER = Duration.ofDays(365L * 100);
 
-    WatchCall(
-            BlockingClientCall<WatchRequest, WatchResponse> call,
-            Function<StatusException, GrpcReply<WatchResponse>> onEnd) {
+    private final V3Channel.Call call;
+    private final Function<Reply.Status, GrpcReply<WatchResponse>> onEnd;
+
+    WatchCall(V3Channel.Call call, Function<Reply.Status, GrpcReply<WatchResponse>> onEnd) {
         this.call = call;
         this.onEnd = onEnd;
     }
 
     /// Waits for the next answer. After a refusal there is none; a new watch may go on from where this one ended.
     public GrpcReply<WatchResponse> next() throws InterruptedException {
-        try {
-            WatchResponse answer = call.read();
-            return answer == null
-                    ? GrpcReply.refuse(Code.UNAVAILABLE, "the etcd ended the watch")
-                    : GrpcReply.of(answer);
-        } catch (StatusException e) {
-            return onEnd.apply(e);
-        }
+        return switch (call.next(FOREVER).orElseThrow()) {
+            case Reply.Response(var message) -> GrpcReply.of((WatchResponse) message);
+            case Reply.Status end
+            when end.code().equals("OK") -> GrpcReply.refuse(Code.UNAVAILABLE, "the etcd ended the watch");
+            case Reply.Status end -> onEnd.apply(end);
+        };
     }
 
     @Override
     public void close() {
-        call.cancel("nobody reads on", null);
+        call.close();
     }
 }

@@ -1,5 +1,7 @@
-/// A client of etcd's v3 API (`EtcdClient`). Its users see messages, futures and refusals, as those of a port
-/// do, and neither gRPC's library nor Netty.
+/// Clients of etcd's v3 API: `V3Channel` for one member, and `EtcdClient` with login and failover.
+///
+/// They speak gRPC on a blocking socket (`FrameSocket`, `CallMultiplexer`, `OutgoingCall`), because starting grpc-java
+/// and Netty would take most of the time of an `etcdctl` command.
 @NullMarked
 package io.muster.grpc.client;
 

@@ -54,11 +54,16 @@ public final class TcpDialer {
         }
     }
 
-    private static Socket secured(SSLSocketFactory sockets, Socket plain, String host, Deadline limit)
+    /// Starts TLS on a connection, and checks that the certificate names the host.
+    ///
+    /// @param protocols those to offer in ALPN
+    public static Socket secured(
+            SSLSocketFactory sockets, Socket plain, String host, Deadline limit, String... protocols)
             throws IOException {
         SSLSocket socket = (SSLSocket) sockets.createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        parameters.setApplicationProtocols(protocols);
         socket.setSSLParameters(parameters);
         socket.setSoTimeout(limit.millisLeft());
         socket.startHandshake();
