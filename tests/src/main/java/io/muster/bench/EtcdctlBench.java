@@ -65,6 +65,7 @@ public final class EtcdctlBench {
                                         "-c",
                                         "for i in $(seq " + LOOP + "); do \"$0\" get /bench; done >/dev/null",
                                         program),
+                                2,
                                 cluster.clientUrl(0))));
             }
             out.printf("| | %s |%n|---%s|%n", String.join(" | ", programs.keySet()), "|---".repeat(programs.size()));
@@ -87,7 +88,7 @@ public final class EtcdctlBench {
             for (Map.Entry<String, String> program : programs.entrySet()) {
                 List<String> command = new ArrayList<>(List.of(program.getValue()));
                 command.addAll(List.of(words.split(" ", -1)));
-                double time = millis(command, url);
+                double time = millis(command, 2, url);
                 if (round >= 0) {
                     times.computeIfAbsent(program.getKey(), _ -> new ArrayList<>())
                             .add(time);
@@ -97,11 +98,14 @@ public final class EtcdctlBench {
         return times;
     }
 
-    private static double millis(List<String> command, String url) {
+    /// The time of a command from start to exit.
+    ///
+    /// @param api the value of `ETCDCTL_API`
+    public static double millis(List<String> command, int api, String url) {
         ProcessBuilder builder = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().put("ETCDCTL_API", "2");
+        builder.environment().put("ETCDCTL_API", Integer.toString(api));
         builder.environment().put("ETCDCTL_ENDPOINTS", url);
         try {
             long begin = System.nanoTime();

@@ -28,6 +28,7 @@ public final class V3Bench {
         trials.add(new LargeStoreTrial());
         trials.add(LoadTrial.v2Writes());
         trials.add(TlsTrial.warm());
+        trials.add(new GetCommandTrial());
         return trials;
     }
 }
