@@ -1,28 +1,19 @@
 package io.muster.bench.v3;
 
-import io.muster.bench.Directories;
-import io.muster.bench.StaticCluster;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
 import io.muster.bench.table.Trial;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Puts, transactions, ranges and lists at the leaders of two clusters in turn, while the other cluster is idle.
 final class RequestTrial implements Trial {
-    private static final int KEYS = 100_000;
-    private static final int VALUE_BYTES = 256;
     private static final int PAGE_SIZE = 500;
     private static final int WARM_UP_CLIENTS = 64;
-    private static final Duration SETTLE_STEP = Duration.ofMillis(200);
-    private static final int SETTLE_STEPS = 50;
 
     /// One load, and the rows that it gives.
     private record Cell(String kind, Function<KeySet, Load.Client> client, int clients, Row rate, Row p99, Row cpu) {
@@ -35,26 +26,6 @@ final class RequestTrial implements Trial {
                     Row.higher(word, title + "/s, " + clients + (clients == 1 ? " client" : " clients")),
                     Row.lower(word + "-p99", "  p99 latency, ms"),
                     Row.lower(word + "-cpu", "  server CPU per request, us"));
-        }
-    }
-
-    private record Target(String peer, StaticCluster cluster, KeySet keys) {
-        String leaderUrl() {
-            return cluster.clientUrl(cluster.leader());
-        }
-
-        /// Waits for background work, which is a cost of this cluster and would disturb the next one.
-        Duration settledProcessorTime() {
-            Duration used = cluster.processorTime();
-            for (int step = 0; step < SETTLE_STEPS; step++) {
-                LockSupport.parkNanos(SETTLE_STEP.toNanos());
-                Duration before = used;
-                used = cluster.processorTime();
-                if (used.minus(before).compareTo(SETTLE_STEP.dividedBy(5)) <= 0) {
-                    break;
-                }
-            }
-            return used;
         }
     }
 
@@ -88,21 +59,7 @@ final class RequestTrial implements Trial {
         long rounds = stage.options().number("--rounds", 5, 1, 1000);
         Duration length = Duration.ofSeconds(stage.options().number("--seconds", 3, 1, 3600));
         Duration warmUp = Duration.ofSeconds(stage.options().number("--warm-up", 40, 1, 3600));
-        Path folder = Files.createDirectory(stage.data().resolve("requests"));
-        List<Target> targets = new ArrayList<>();
-        try {
-            for (var server : stage.servers().entrySet()) {
-                stage.progress("writing " + KEYS + " keys to " + server.getKey());
-                var cluster = StaticCluster.start(server.getValue(), folder.resolve("cluster" + targets.size()), 3);
-                Target target = new Target(server.getKey(), cluster, new KeySet(KEYS, VALUE_BYTES));
-                targets.add(target);
-                target.keys().fill(target.leaderUrl(), _ -> {});
-            }
-            measure(stage, targets, rounds, length, warmUp);
-        } finally {
-            targets.forEach(target -> target.cluster().close());
-            Directories.delete(folder);
-        }
+        Target.withEach(stage, targets -> measure(stage, targets, rounds, length, warmUp));
     }
 
     private static void measure(Stage stage, List<Target> targets, long rounds, Duration length, Duration warmUp)

@@ -24,6 +24,8 @@ public final class V3Bench {
     private static List<Trial> trials() {
         List<Trial> trials = new ArrayList<>();
         trials.add(new RequestTrial());
+        trials.add(new EventTrial());
+        trials.add(new IdleWatchTrial());
         trials.add(new HugeStoreTrial());
         trials.add(new LargeStoreTrial());
         trials.add(LoadTrial.v2Writes());

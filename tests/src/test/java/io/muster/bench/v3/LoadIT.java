@@ -82,6 +82,19 @@ class LoadIT {
         assertEquals(List.of(20L, 20L), List.of(result.succeeded(), result.failed()));
     }
 
+    @Test
+    void everyWatchCountsEveryPut() throws IOException {
+        try (GrpcLoop loop = new GrpcLoop()) {
+            Watchers watchers = Watchers.open(loop, url, new Watchers.Layout(2, 3, 4), _ -> "/bench/");
+            long before = revision();
+
+            FanOut.Result result = FanOut.run(loop, url, keys, watchers, 24, 4, Duration.ofMillis(100));
+
+            assertTrue(result.events() > 0);
+            assertEquals(24 * (revision() - before), result.events());
+        }
+    }
+
     private static BooleanSupplier calls(int count) {
         AtomicInteger left = new AtomicInteger(count);
         return () -> left.getAndDecrement() > 0;

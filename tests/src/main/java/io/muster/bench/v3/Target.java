@@ -1,0 +1,61 @@
+package io.muster.bench.v3;
+
+import io.muster.bench.Directories;
+import io.muster.bench.StaticCluster;
+import io.muster.bench.table.Stage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/// Three members of one of the compared servers, with 100,000 keys.
+record Target(String peer, StaticCluster cluster, KeySet keys) {
+    private static final int KEYS = 100_000;
+    private static final int VALUE_BYTES = 256;
+    private static final Duration SETTLE_STEP = Duration.ofMillis(200);
+    private static final int SETTLE_STEPS = 50;
+
+    interface Measurement {
+        void take(List<Target> targets) throws IOException;
+    }
+
+    /// Runs a cluster of each server during a measurement.
+    static void withEach(Stage stage, Measurement measurement) throws IOException {
+        Path folder = Files.createDirectory(stage.data().resolve("targets"));
+        List<Target> targets = new ArrayList<>();
+        try {
+            for (var server : stage.servers().entrySet()) {
+                stage.progress("writing " + KEYS + " keys to " + server.getKey());
+                var cluster = StaticCluster.start(server.getValue(), folder.resolve("cluster" + targets.size()), 3);
+                Target target = new Target(server.getKey(), cluster, new KeySet(KEYS, VALUE_BYTES));
+                targets.add(target);
+                target.keys().fill(target.leaderUrl(), _ -> {});
+            }
+            measurement.take(targets);
+        } finally {
+            targets.forEach(target -> target.cluster().close());
+            Directories.delete(folder);
+        }
+    }
+
+    String leaderUrl() {
+        return cluster.clientUrl(cluster.leader());
+    }
+
+    /// Waits for background work, which is a cost of this cluster and would disturb the next one.
+    Duration settledProcessorTime() {
+        Duration used = cluster.processorTime();
+        for (int step = 0; step < SETTLE_STEPS; step++) {
+            LockSupport.parkNanos(SETTLE_STEP.toNanos());
+            Duration before = used;
+            used = cluster.processorTime();
+            if (used.minus(before).compareTo(SETTLE_STEP.dividedBy(5)) <= 0) {
+                break;
+            }
+        }
+        return used;
+    }
+}
