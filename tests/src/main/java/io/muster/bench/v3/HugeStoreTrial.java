@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /// One member with 10 million keys, compared with one that has 100,000. etcd is left out: this is beyond its size
-// limit.
+/// limit.
 final class HugeStoreTrial implements Trial {
     private static final int KEYS = 10_000_000;
     private static final int FEW_KEYS = 100_000;
