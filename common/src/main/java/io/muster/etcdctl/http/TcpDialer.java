@@ -10,6 +10,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -26,11 +27,23 @@ public final class TcpDialer {
     /// @throws IOException with all that there is to say, when no address can be reached
     public static Socket dial(String host, int port, @Nullable SSLSocketFactory secureSockets, Deadline limit)
             throws IOException {
+        return dial(host, port, secureSockets, limit, null);
+    }
+
+    /// Opens a connection without TLS. Each address of the host gets the whole timeout, so that a silent one does not
+    /// hide the others.
+    public static Socket dial(String host, int port, Duration timeout) throws IOException {
+        return dial(host, port, null, Deadline.NONE, timeout);
+    }
+
+    private static Socket dial(
+            String host, int port, @Nullable SSLSocketFactory secureSockets, Deadline limit, @Nullable Duration each)
+            throws IOException {
         IOException first = null;
         for (InetAddress address : addresses(host)) {
             InetSocketAddress target = new InetSocketAddress(address, port);
             try {
-                return connect(host, target, secureSockets, limit);
+                return connect(host, target, secureSockets, each == null ? limit : Deadline.in(each));
             } catch (IOException e) {
                 first = first == null ? new IOException(reason(target, e), e) : first;
             }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Where an etcd is, and how to speak with it.
 ///
-/// @param endpoints its members, each with scheme, host and port; at least one
+/// @param endpoints its members, each with scheme and host; at least one
 /// @param tls called for each new connection to an `https` endpoint
 /// @param login null for an etcd without users
 public record EtcdAccess(
@@ -31,7 +31,7 @@ public record EtcdAccess(
 
     /// How long to wait.
     ///
-    /// @param connect for a connection
+    /// @param connect for a connection to each address of a host
     /// @param answer for the answer to a call; watches have no limit
     /// @param silence until a silent connection is pinged; at least 10 seconds are used
     /// @param ping for the answer to a ping, before the connection counts as lost

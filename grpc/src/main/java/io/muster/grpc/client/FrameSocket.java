@@ -10,6 +10,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -50,6 +51,9 @@ final class FrameSocket {
 
     // Servers disconnect clients that ping more often.
     private static final int MIN_SILENCE_MILLIS = 10_000;
+
+    // They also forbid pings without a call. The first call after a silence must not wait out its timeout for one.
+    private static final int IDLE_CHECK_MILLIS = 1000;
 
     private final Listener listener;
     private final EtcdAccess.Limits limits;
@@ -135,14 +139,23 @@ final class FrameSocket {
         }
     }
 
-    private Socket dial(URI endpoint, @Nullable SSLContext tls) throws IOException {
+    /// The unresolved host of a URL, with its port or that of its scheme.
+    static InetSocketAddress address(URI endpoint) {
         // URI parses no host name with an underscore, which containers often have.
-        String authority = endpoint.getAuthority();
-        int colon = authority.lastIndexOf(':');
-        String host = endpoint.getHost() != null ? endpoint.getHost() : authority.substring(0, colon);
-        int port = endpoint.getHost() != null ? endpoint.getPort() : Integer.parseInt(authority.substring(colon + 1));
-        host = host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-        Socket socket = TcpDialer.dial(host, port, null, Deadline.in(limits.connect()));
+        String authority = endpoint.getRawAuthority();
+        authority = authority.substring(authority.lastIndexOf('@') + 1);
+        int colon = authority.indexOf(':', authority.indexOf(']') + 1);
+        String host = colon < 0 ? authority : authority.substring(0, colon);
+        String port = colon < 0 ? "" : authority.substring(colon + 1);
+        return InetSocketAddress.createUnresolved(
+                host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
+                !port.isEmpty() ? Integer.parseInt(port) : "https".equals(endpoint.getScheme()) ? 443 : 80);
+    }
+
+    private Socket dial(URI endpoint, @Nullable SSLContext tls) throws IOException {
+        InetSocketAddress address = address(endpoint);
+        String host = address.getHostString();
+        Socket socket = TcpDialer.dial(host, address.getPort(), limits.connect());
         tcp = socket;
         Deadline handshake = Deadline.in(limits.connect().plus(limits.answer()));
         socket.setSoTimeout(handshake.millisLeft());
@@ -170,6 +183,7 @@ final class FrameSocket {
 
     private ByteBuffer read(Socket socket, InputStream in, int length) throws IOException {
         byte[] bytes = new byte[length];
+        boolean silent = false;
         boolean pinged = false;
         for (int done = 0; done < length; ) {
             try {
@@ -178,7 +192,8 @@ final class FrameSocket {
                     throw new EOFException();
                 }
                 done += count;
-                if (pinged) {
+                if (silent) {
+                    silent = false;
                     pinged = false;
                     socket.setSoTimeout(silenceMillis());
                 }
@@ -186,11 +201,12 @@ final class FrameSocket {
                 if (pinged || !established) {
                     throw e;
                 }
-                if (listener.hasCalls()) {
-                    pinged = true;
+                silent = true;
+                pinged = listener.hasCalls();
+                if (pinged) {
                     send(PING, 0, 0, ByteBuffer.allocate(8));
-                    socket.setSoTimeout(millis(limits.ping(), 1));
                 }
+                socket.setSoTimeout(pinged ? millis(limits.ping(), 1) : IDLE_CHECK_MILLIS);
             }
         }
         return ByteBuffer.wrap(bytes);
