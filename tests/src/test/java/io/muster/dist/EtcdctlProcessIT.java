@@ -77,8 +77,9 @@ class EtcdctlProcessIT {
     @Test
     void launcherLeavesTheProgramsVariablesAlone() {
         assertEquals(
-                new Command(0, "a  $b\n\n/srv\n", ""),
-                shell("archive='a  $b' program= home=/srv $CTL lock variables printenv archive program home"));
+                new Command(0, "a  $b\n\n/srv\n/lib\n", ""),
+                shell("archive='a  $b' program= home=/srv library_path=/lib"
+                        + " $CTL lock variables printenv archive program home library_path"));
     }
 
     @Test
