@@ -8,6 +8,7 @@ import java.security.Security;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import javax.crypto.KeyAgreement;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,9 +42,12 @@ public final class NativeProvider extends Provider {
         }
         try {
             int position = REPLACED.stream().mapToInt(names::indexOf).min().orElseThrow() + 1;
-            Security.insertProviderAt(new NativeProvider(conscrypt()), position);
+            Provider provider = new NativeProvider(conscrypt());
+            // Oracle's JDK would take the keys of an unsigned provider, but not its key agreement.
+            var _ = KeyAgreement.getInstance("XDH", provider);
+            Security.insertProviderAt(provider, position);
             LOG.info("TLS handshakes use native cryptography");
-        } catch (ReflectiveOperationException | LinkageError | RuntimeException e) {
+        } catch (ReflectiveOperationException | NoSuchAlgorithmException | LinkageError | RuntimeException e) {
             LOG.info(
                     "TLS handshakes use the JDK's slower cryptography: cannot load Conscrypt: {}",
                     Reason.of(e instanceof InvocationTargetException ? e.getCause() : e));
