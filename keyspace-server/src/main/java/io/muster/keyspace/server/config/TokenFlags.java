@@ -59,10 +59,10 @@ record TokenFlags(FlagValues values, Consumer<String> faults) {
                                 login[0],
                                 login[1],
                                 new DiscoveryEtcd.Limits(
-                                        limit("discovery-dial-timeout"),
-                                        limit("discovery-request-timeout"),
+                                        timeout("discovery-dial-timeout"),
+                                        timeout("discovery-request-timeout"),
                                         limit("discovery-keepalive-time"),
-                                        limit("discovery-keepalive-timeout")))));
+                                        timeout("discovery-keepalive-timeout")))));
     }
 
     // As in etcdctl, an address without a scheme is spoken to over TLS when something about TLS is asked for.
@@ -95,6 +95,12 @@ record TokenFlags(FlagValues values, Consumer<String> faults) {
             return new String[] {user, ""};
         }
         return new String[] {user.substring(0, colon), user.substring(colon + 1)};
+    }
+
+    // Zero means no limit.
+    private Duration timeout(String flag) {
+        Duration given = limit(flag);
+        return given.isZero() ? Flag.Kind.Timespan.MAX : given;
     }
 
     private Duration limit(String flag) {
