@@ -5,6 +5,7 @@ import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -69,14 +70,22 @@ final class Database implements Backend {
         // RocksDB requires it; it stays empty.
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, settings.of(Table.META)));
         List<ColumnFamilyHandle> families = new ArrayList<>();
+        Database database;
         try {
             RocksDB db = mode == Mode.READ
                     ? RocksDB.openReadOnly(settings.database, directory.toString(), descriptors, families)
                     : RocksDB.open(settings.database, directory.toString(), descriptors, families);
-            return new Database(directory, db, settings, families, mode);
+            database = new Database(directory, db, settings, families, mode);
         } catch (RocksDBException e) {
             settings.close();
             throw Failures.of(directory, e);
+        }
+        try {
+            database.guard.run(database::requireBlobFiles);
+            return database;
+        } catch (RuntimeException e) {
+            database.close();
+            throw e;
         }
     }
 
@@ -126,7 +135,8 @@ final class Database implements Backend {
         for (Table table : Table.values()) {
             guard.run(() -> Merges.mergeAll(db, family(table)));
         }
-        guard.run(() -> Merges.collectBlobs(db, family(Table.VALUES), directory));
+        guard.run(() ->
+                Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace()));
     }
 
     /// Includes what the next flush will write.
@@ -149,6 +159,19 @@ final class Database implements Backend {
             guard.run(() -> db.cancelAllBackgroundWork(false));
         }
         guard.close();
+    }
+
+    /// RocksDB notices a missing table file when it opens, but a missing blob file only when it reads a value.
+    private void requireBlobFiles() throws RocksDBException {
+        for (String name : db.getLiveFiles(false).files) {
+            Path file = Path.of(directory.toString(), name);
+            // A merge may have deleted it since it was listed.
+            if (name.endsWith(".blob")
+                    && Files.notExists(file)
+                    && db.getLiveFiles(false).files.contains(name)) {
+                throw Failures.missing(directory, file);
+            }
+        }
     }
 
     /// After a failed flush, RocksDB resumes only when no flush is queued, and each one that is requested meanwhile

@@ -7,6 +7,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -53,6 +54,10 @@ final class Failures {
         }
         String reason = String.valueOf(e.getMessage());
         return reason.contains(NO_SPACE) || isFull(directory) ? full(directory) : unusable(directory, reason, CHECK, e);
+    }
+
+    static UncheckedIOException missing(Path directory, Path file) {
+        return damaged(directory, file.getFileName() + " is missing", new NoSuchFileException(file.toString()));
     }
 
     /// Each failed attempt to open a database leaves files, so it is not made without some free space.

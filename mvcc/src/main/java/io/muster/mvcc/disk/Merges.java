@@ -1,6 +1,5 @@
 package io.muster.mvcc.disk;
 
-import java.nio.file.Path;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -30,22 +29,29 @@ final class Merges {
     /// Call it after [#mergeAll], which finds the garbage.
     ///
     /// RocksDB's own collection is off otherwise: it would rewrite old values at every merge, garbage or not.
-    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, Path directory) throws RocksDBException {
+    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, long freeBytes) throws RocksDBException {
         long total = db.getLongProperty(table, "rocksdb.live-blob-file-size");
         long garbage = db.getLongProperty(table, "rocksdb.live-blob-file-garbage-size");
         if (garbage <= total / GARBAGE_PART) {
             return;
         }
-        long room = Math.max(1, directory.toFile().getUsableSpace() / 2);
+        long room = Math.max(1, freeBytes / 2);
         int rounds = Math.clamp(Math.ceilDiv(total - garbage, room), 1, MAX_ROUNDS);
+        long files = blobFiles(db, table);
+        long perRound = Math.ceilDiv(files, rounds);
         try {
-            collectOldest(db, table, 1.0 / rounds);
-            for (int i = 0; i < rounds; i++) {
+            for (long left = files; left > 0; left -= perRound) {
+                // RocksDB takes a share of the present files, which become fewer, and rounds their number down.
+                collectOldest(db, table, Math.min(1, (Math.min(left, perRound) + 0.5) / blobFiles(db, table)));
                 mergeAll(db, table);
             }
         } finally {
             collectOldest(db, table, 0);
         }
+    }
+
+    private static long blobFiles(RocksDB db, ColumnFamilyHandle table) throws RocksDBException {
+        return db.getLongProperty(table, "rocksdb.num-blob-files");
     }
 
     private static void collectOldest(RocksDB db, ColumnFamilyHandle table, double share) throws RocksDBException {

@@ -269,6 +269,17 @@ class RocksDirectoryTest {
     }
 
     @Test
+    void aMissingBlobFileIsReportedAtTheStart() throws IOException {
+        directory.current().write(List.of(new Mutation(Table.VALUES, key(0), new byte[1000])));
+        directory.current().flush();
+        directory.close();
+        Path file = blobFiles().getFirst();
+        Files.delete(file);
+
+        assertMessage(file.getFileName() + " is missing", assertThrows(UncheckedIOException.class, directory::current));
+    }
+
+    @Test
     void closingEndsConcurrentCallsWithAnException() throws InterruptedException {
         writeOneRow();
         Backend backend = directory.current();

@@ -1,0 +1,42 @@
+package io.muster.mvcc.disk;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+class MergesTest {
+    private static final int FILES = 8;
+
+    @ParameterizedTest
+    @ValueSource(longs = {1_000_000, 10_000, 5_000, 1_000})
+    void allGarbageIsCollectedHoweverManyRoundsItTakes(long freeBytes, @TempDir Path store) throws RocksDBException {
+        byte[] value = new byte[1000];
+        NativeLibrary.load();
+        try (var options = new Options().setCreateIfMissing(true).setEnableBlobFiles(true);
+                var flush = new FlushOptions();
+                var db = RocksDB.open(options, store.toString())) {
+            for (byte i = 0; i < FILES; i++) {
+                db.put(new byte[] {0, i}, value);
+                db.put(new byte[] {1, i}, value);
+                db.flush(flush);
+                db.delete(new byte[] {1, i});
+            }
+            Merges.mergeAll(db, db.getDefaultColumnFamily());
+
+            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes);
+
+            assertEquals(0, db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
+            for (byte i = 0; i < FILES; i++) {
+                assertArrayEquals(value, db.get(new byte[] {0, i}));
+            }
+        }
+    }
+}
