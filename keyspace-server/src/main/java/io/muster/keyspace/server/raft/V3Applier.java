@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ final class V3Applier {
     private final AtomicLong backlog = new AtomicLong();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
+    // The open whole snapshots, whose views keep purged rows on disk.
+    private final AtomicInteger copies = new AtomicInteger();
     private boolean reclaiming;
     private volatile long lastQueued;
     private volatile long enabledUnderV2Auth;
@@ -156,6 +159,13 @@ final class V3Applier {
     /// The state after the waiting entries.
     SnapshotContent snapshot(StoreImage image, V3Mark mark, boolean whole) {
         V3Snapshot snapshot = new V3Snapshot(data, image, mark, whole);
+        if (whole) {
+            copies.incrementAndGet();
+            snapshot.whenReleased(() -> {
+                copies.decrementAndGet();
+                jobs.add(this::reclaimIfWorthwhile);
+            });
+        }
         jobs.add(snapshot::reached);
         return snapshot;
     }
@@ -286,7 +296,7 @@ final class V3Applier {
 
     // After a failure, the next compaction or start tries again.
     private void reclaimIfWorthwhile() {
-        long garbage = reclaiming ? 0 : data.garbageBytes();
+        long garbage = reclaiming || copies.get() > 0 ? 0 : data.garbageBytes();
         if (garbage == 0) {
             return;
         }

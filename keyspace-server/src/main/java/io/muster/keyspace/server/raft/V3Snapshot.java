@@ -25,6 +25,7 @@ public final class V3Snapshot implements SnapshotContent {
     private final V3Mark mark;
     private final boolean whole;
     private final CompletableFuture<@Nullable MvccView> view = new CompletableFuture<>();
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     V3Snapshot(V3Data data, StoreImage image, V3Mark mark, boolean whole) {
         this.data = data;
@@ -46,6 +47,10 @@ public final class V3Snapshot implements SnapshotContent {
     @Override
     public void whenReady(Runnable task) {
         var _ = view.thenRun(task);
+    }
+
+    void whenReleased(Runnable task) {
+        var _ = released.thenRun(task);
     }
 
     @Override
@@ -89,6 +94,7 @@ public final class V3Snapshot implements SnapshotContent {
             if (copied != null) {
                 copied.close();
             }
+            released.complete(null);
         });
     }
 }

@@ -7,18 +7,21 @@ import static io.muster.keyspace.server.raft.V3Writes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.keyspace.server.log.SnapshotContent;
 import io.muster.testing.Eventually;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Random;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class V3SpaceTest {
     /// The kept keys share their files with the replaced values, and no write follows the compaction.
-    @Test
-    void theSpaceOfCompactedHistoryReturnsWithoutDefragmentation(@TempDir Path root) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theSpaceOfCompactedHistoryReturnsWithoutDefragmentation(boolean duringBackup, @TempDir Path root) {
         byte[] bytes = new byte[600_000];
         new Random(1).nextBytes(bytes);
         String value = Base64.getEncoder().encodeToString(bytes);
@@ -32,7 +35,15 @@ class V3SpaceTest {
             }
             assertTrue(member.v3().diskBytes() > 30_000_000);
 
+            SnapshotContent backup = duringBackup ? member.state().join() : null;
             ok(member.v3().propose(compact(revision)));
+            if (backup != null) {
+                // A background defragmentation, if one has started, ends before this one.
+                member.v3().purged().join();
+                ok(member.v3().defragment());
+                assertTrue(member.v3().diskBytes() > 30_000_000);
+                backup.release();
+            }
 
             Eventually.await("the space", Duration.ofMinutes(2), member.v3()::diskBytes, size -> size < 2_000_000);
             assertEquals(kept, get(member, "kept0"));
