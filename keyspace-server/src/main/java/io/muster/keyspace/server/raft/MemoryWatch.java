@@ -212,9 +212,11 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
         return large >= LARGE_BYTES_SINCE && large >= used / LARGE_PART && takesLessThanOneIn(CLEARING_PART);
     }
 
+    // The pause grows with the live data, such as a large v2 keyspace, so the garbage must be worth it.
     private boolean isFullOfV3Entries(long used) {
+        long live = heap.liveBytes();
         return v3Since.get() > used / LARGE_PART
-                && used - heap.liveBytes() >= V3_GARBAGE_BYTES
+                && used - live >= Math.max(V3_GARBAGE_BYTES, live)
                 && takesLessThanOneIn(COLLECTING_PART);
     }
 

@@ -41,4 +41,21 @@ class MemoryWatchTest {
             Eventually.await("a collection", () -> heap.collections.get() == 1);
         }
     }
+
+    @Test
+    void aLargeV2KeyspaceIsNotCollectedForLessGarbageThanItsSize() {
+        var heap = new StatedHeap(4L << 30);
+        heap.holdLive(25);
+        heap.holdGarbage(35);
+        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+            watch.appliedV3(1 << 30);
+            watch.start();
+            Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
+            assertEquals(0, heap.collections.get());
+
+            heap.holdGarbage(55);
+
+            Eventually.await("a collection", () -> heap.collections.get() == 1);
+        }
+    }
 }

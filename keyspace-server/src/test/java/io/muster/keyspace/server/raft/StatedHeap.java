@@ -29,6 +29,11 @@ final class StatedHeap implements Heap {
         garbagePercent = percent;
     }
 
+    /// So much was in use after the last collection.
+    void holdLive(int percent) {
+        live = most / 100 * percent;
+    }
+
     @Override
     public long mostBytes() {
         return most;
