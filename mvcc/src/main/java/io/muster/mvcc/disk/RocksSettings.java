@@ -25,8 +25,8 @@ final class RocksSettings implements AutoCloseable {
     /// Fixed, so that a newer RocksDB writes files that the previous release can read.
     private static final int FILE_FORMAT = 6;
 
-    /// Values of this size are kept in blob files, which merging does not rewrite. Smaller ones share blocks with their
-    /// neighbours, which makes lists faster.
+    /// Values of this size are kept in blob files, which merging does not rewrite. Smaller ones are cheaper to read
+    /// and compress in shared blocks.
     private static final int MIN_BLOB_BYTES = 512;
 
     private final Cache cache = new LRUCache(64 * MIB, 3, false, 0.5);

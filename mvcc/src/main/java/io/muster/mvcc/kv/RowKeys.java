@@ -16,11 +16,9 @@ final class RowKeys {
         return ByteBuffer.allocate(POSITION_BYTES).putLong(revision).putInt(sub).array();
     }
 
-    /// In `VALUES`, which is never scanned. The values of neighbouring keys share blocks.
+    /// In `VALUES`. New rows come last, so merges need not rewrite the old ones.
     static byte[] value(Version version) {
-        ByteBuffer row = ByteBuffer.allocate(version.key().size() + POSITION_BYTES);
-        version.key().copyTo(row);
-        return row.putLong(version.mod()).putInt(version.sub()).array();
+        return change(version.mod(), version.sub());
     }
 
     /// In `VERSIONS`: the key, then the position of the change that ended the version. A zero byte of the key becomes
