@@ -20,6 +20,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
     private static final int USUAL_BATCH = 1 << 18;
     private static final int REPLAY_BYTES = 1 << 20;
+    private static final byte[] ZERO_PAGE = new byte[4096];
 
     // The size of a record apart from an entry's payload, including the padding.
     private static final int ENTRY_OVERHEAD = 48;
@@ -158,6 +159,7 @@ public final class WriteAheadLog implements AutoCloseable {
         if (size == 0) {
             return;
         }
+        padToPage();
         file.write(batch.flip(), position);
         file.force();
         position += size;
@@ -253,6 +255,14 @@ public final class WriteAheadLog implements AutoCloseable {
         LogRecord head = new LogRecord.Head(RecordCodec.FORMAT, identity.clusterId(), identity.memberId(), sequence);
         RecordCodec.write(batch, head, position);
         RecordCodec.write(batch, vote, position);
+    }
+
+    // The kernel would first read a partly written page from the disk, unless it has cached it. The rest of the
+    // segment consists of zeros anyway.
+    private void padToPage() {
+        int end = position + batch.position();
+        int padding = Math.min(Math.floorMod(-end, ZERO_PAGE.length), capacity - end);
+        batch.put(ZERO_PAGE, 0, Math.clamp(padding, 0, batch.remaining()));
     }
 
     private void grow(int size) {
