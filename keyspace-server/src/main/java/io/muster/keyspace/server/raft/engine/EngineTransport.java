@@ -10,12 +10,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /// The transport that sends the engine's messages as frames and passes them to the meter. It holds back the
-/// messages that [GrantedVote] selects, all messages to [AbsentVoter], and vote requests of a member that
-/// may not stand for election.
+/// messages that [GrantedVote] and [RedundantResponses] select, all messages to [AbsentVoter], and vote requests of a
+/// member that may not stand for election.
 final class EngineTransport implements Transport {
     private final Outbox outbox;
     private final AppendMeter appends;
     private final GrantedVote vote;
+    private final RedundantResponses responses;
     private final BiFunction<Long, RaftMessage, RaftMessage> instead;
     private final BooleanSupplier mayStand;
     private final UnaryOperator<RaftMessage> limited;
@@ -27,6 +28,7 @@ final class EngineTransport implements Transport {
             Outbox outbox,
             AppendMeter appends,
             GrantedVote vote,
+            RedundantResponses responses,
             BiFunction<Long, RaftMessage, RaftMessage> instead,
             BooleanSupplier mayStand,
             UnaryOperator<RaftMessage> limited) {
@@ -35,6 +37,7 @@ final class EngineTransport implements Transport {
         this.outbox = outbox;
         this.appends = appends;
         this.vote = vote;
+        this.responses = responses;
         this.instead = instead;
     }
 
@@ -49,7 +52,9 @@ final class EngineTransport implements Transport {
     void send(long to, RaftMessage wanted) {
         RaftMessage message = limited.apply(wanted);
         boolean asksForVote = message instanceof PreVoteRequest || message instanceof VoteRequest;
-        if (vote.holdsBack(to, message) || (asksForVote && !mayStand.getAsBoolean())) {
+        if (vote.holdsBack(to, message)
+                || (asksForVote && !mayStand.getAsBoolean())
+                || responses.isRedundant(message)) {
             return;
         }
         appends.sent(to, message, outbox.send(to, MessageWriter.encode(message)));

@@ -71,7 +71,9 @@ public final class MicroRaftEngine implements RaftEngine {
         EngineClock clock = new EngineClock(settings.heartbeat(), scheduler::nanoTime);
         long self = storage.identity().memberId();
         this.vote = new GrantedVote(self, clock, clock.engineMillis(settings.election()));
-        this.transport = new EngineTransport(outbox, appends, vote, this::instead, this::mayStand, this::limited);
+        var responses = new RedundantResponses(settings.heartbeat(), scheduler::nanoTime);
+        this.transport =
+                new EngineTransport(outbox, appends, vote, responses, this::instead, this::mayStand, this::limited);
         this.roles = new ElectionLog(self);
         this.thread =
                 new EngineThread(scheduler.newLoop("raft-" + Long.toHexString(self), this::halt), clock, this::delayed);

@@ -33,6 +33,7 @@ class EngineTransportTest {
 
     private final List<Long> sentTo = new ArrayList<>();
     private boolean mayStand = true;
+    private long nanos;
     private final EngineTransport transport = transport();
 
     /// The candidate knows better whether this member counts.
@@ -54,6 +55,38 @@ class EngineTransportTest {
         transport.send(AbsentVoter.ABSENT, VOTE);
         transport.send(SECOND, VOTE);
         assertEquals(List.of(2L), sentTo);
+    }
+
+    @Test
+    void aResponseThatRepeatsARecentOneIsNotSent() {
+        transport.send(SECOND, success(2, 7, 3, 1));
+        nanos += Duration.ofMillis(20).toNanos();
+        transport.send(SECOND, success(2, 7, 3, 0));
+        assertEquals(1, sentTo.size());
+        nanos += Duration.ofMillis(20).toNanos();
+        transport.send(SECOND, success(2, 7, 3, 0));
+        assertEquals(2, sentTo.size(), "the response to a heartbeat");
+    }
+
+    @Test
+    void aResponseWithNewsOrAFlowControlNumberIsSent() {
+        transport.send(SECOND, success(2, 7, 3, 0));
+        transport.send(SECOND, success(3, 7, 3, 0));
+        transport.send(SECOND, success(3, 8, 3, 0));
+        transport.send(SECOND, success(3, 8, 4, 0));
+        transport.send(SECOND, success(3, 8, 4, 1));
+        assertEquals(5, sentTo.size());
+    }
+
+    private static RaftMessage success(int term, long lastIndex, long query, long flowControl) {
+        return MODELS.createAppendEntriesSuccessResponseBuilder()
+                .setGroupId(MessageKind.GROUP)
+                .setSender(SELF)
+                .setTerm(term)
+                .setLastLogIndex(lastIndex)
+                .setQuerySequenceNumber(query)
+                .setFlowControlSequenceNumber(flowControl)
+                .build();
     }
 
     private EngineTransport transport() {
@@ -78,6 +111,7 @@ class EngineTransportTest {
                 outbox,
                 new AppendMeter(System::nanoTime),
                 vote,
+                new RedundantResponses(Duration.ofMillis(100), () -> nanos),
                 (_, message) -> message,
                 () -> mayStand,
                 message -> message);
