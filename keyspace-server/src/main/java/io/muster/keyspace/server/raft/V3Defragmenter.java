@@ -9,9 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Frees the disk space of purged history, on a thread that starts at the first need. May be used from any thread.
 final class V3Defragmenter {
+    private static final Logger LOG = LoggerFactory.getLogger(V3Defragmenter.class);
+
     private final V3Data data;
     private final Supplier<EventLoop> newLoop;
     private final Queue<CompletableFuture<Result<Long>>> waiting = new ConcurrentLinkedQueue<>();
@@ -53,9 +57,13 @@ final class V3Defragmenter {
 
     private Result<Long> reclaimSpace() {
         try {
+            LOG.info("defragmenting the v3 store bytes={}", data.diskBytes());
             data.backend().reclaimSpace();
-            return Result.of(data.diskBytes());
+            long bytes = data.diskBytes();
+            LOG.info("defragmented the v3 store bytes={}", bytes);
+            return Result.of(bytes);
         } catch (DiskFullException e) {
+            LOG.warn("cannot defragment the v3 store: {}", e.getMessage());
             return V3Failures.noSpace(String.valueOf(e.getMessage())).result();
         } catch (IllegalStateException replacedOrClosed) {
             return V3Error.STOPPED.result();
