@@ -47,7 +47,9 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableSpace(Path directory) throws IOException {
-        return Files.getFileStore(directory).getUsableSpace();
+        // A FileStore parses the mount table each time, but only it tells an error from a full disk.
+        long bytes = directory.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
     }
 
     @Override

@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
 final class InboundLink extends AbstractConnection implements Connection.UpgradeTo {
     private static final Logger LOG = LoggerFactory.getLogger(InboundLink.class);
     private static final int USUAL_BUFFER = 1 << 16;
+    // Has room for a part of a snapshot. Allocating that for each part would cost more than receiving it.
+    private static final int KEPT_BUFFER = 2 << 20;
     private static final int LARGEST_FRAME = 1 << 29;
     private static final long PAUSE_NANOS = LinkAcknowledgements.PAUSE.toNanos();
 
@@ -117,7 +119,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
             }
             acceptor.received(from.from(), buffer.slice(start, length), receiver);
         }
-        if (!buffer.hasRemaining() && buffer.capacity() > 16 * USUAL_BUFFER) {
+        if (!buffer.hasRemaining() && buffer.capacity() > KEPT_BUFFER) {
             buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
         }
         return true;
