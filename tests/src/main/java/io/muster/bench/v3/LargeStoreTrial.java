@@ -31,6 +31,7 @@ final class LargeStoreTrial implements Trial {
     private static final int KEYS = 2_000_000;
     private static final int RESTARTS = 3;
     private static final int WRITERS = 8;
+    private static final int WARM_UP_SECONDS = 45;
     private static final int SECONDS_AFTER_COMPACTION = 30;
     /// The ranges of keys that begin with the same three hexadecimal digits.
     private static final int RANGES = 4096;
@@ -68,7 +69,7 @@ final class LargeStoreTrial implements Trial {
                     stage.results().add(RESTART, peer, store.restart());
                 }
                 Writers writers = new Writers(store);
-                writers.until(after(10));
+                writers.until(after(WARM_UP_SECONDS));
                 if (stage.wants(JOIN, ELECTIONS)) {
                     stage.progress("adding a member to " + peer);
                     join(stage, peer, server, writers);
