@@ -15,18 +15,19 @@ import java.nio.charset.StandardCharsets;
 record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms alarms, AuthState auth) {
     static final byte[] KEY = "state".getBytes(StandardCharsets.US_ASCII);
 
-    private static final int FORMAT = 1;
+    // Formats 1 to 3 ordered the values by key.
+    private static final int FORMAT = 4;
 
     // The same row, in a store that began as etcd's.
-    private static final int INHERITING = 2;
-    private static final int INHERITED = 3;
+    private static final int INHERITING = 5;
+    private static final int INHERITED = 6;
 
     static void requireKnownFormat(TableReader tables) {
         byte[] row = tables.get(Table.META, KEY);
         int format = row == null ? FORMAT : ByteBuffer.wrap(row).getInt();
         if (format < FORMAT || format > INHERITED) {
-            throw new IllegalStateException("the v3 store has format " + format
-                    + ", but this version reads formats up to " + INHERITED + "; use the version that wrote it");
+            throw new IllegalStateException("the v3 store has format " + format + ", but this version reads formats "
+                    + FORMAT + " to " + INHERITED + "; use the version that wrote it");
         }
     }
 

@@ -269,9 +269,11 @@ class MvccStoreTest {
     @Test
     void unknownFormatIsRefused() {
         assertEquals(0, backend.unflushedWrites());
-        backend.write(List.of(new Mutation(Table.META, StoredState.KEY, new byte[] {0, 0, 0, 4})));
-        assertTrue(String.valueOf(assertThrows(IllegalStateException.class, () -> new MvccStore(backend)))
-                .contains("has format 4"));
+        for (byte format : new byte[] {1, 3, 7}) {
+            backend.write(List.of(new Mutation(Table.META, StoredState.KEY, new byte[] {0, 0, 0, format})));
+            assertTrue(String.valueOf(assertThrows(IllegalStateException.class, () -> new MvccStore(backend)))
+                    .contains("has format " + format));
+        }
     }
 
     private void restart() {

@@ -8,7 +8,7 @@ public enum Table {
     LATEST,
     /// The replaced and deleted versions of each key, without values.
     VERSIONS,
-    /// The values, by key and revision.
+    /// The values, by revision.
     VALUES,
     /// The keys that each revision changed.
     REVISIONS,
