@@ -22,6 +22,11 @@ public interface Backend extends TableReader, AutoCloseable {
     /// Frees the disk space of deleted rows, while reads and writes continue. May be called from any thread.
     void reclaimSpace();
 
+    /// Like [#reclaimSpace], but may leave garbage that is not worth its cost.
+    default void reclaimMostSpace() {
+        reclaimSpace();
+    }
+
     long diskBytes();
 
     @Override

@@ -35,6 +35,9 @@ final class Database implements Backend {
         READ
     }
 
+    /// The share of the blob files that is not worth rewriting all of them for.
+    private static final double TOLERATED_GARBAGE = 0.1;
+
     private final Path directory;
     private final RocksDB db;
     private final RocksSettings settings;
@@ -131,12 +134,21 @@ final class Database implements Backend {
 
     @Override
     public void reclaimSpace() {
+        reclaim(0);
+    }
+
+    @Override
+    public void reclaimMostSpace() {
+        reclaim(TOLERATED_GARBAGE);
+    }
+
+    private void reclaim(double toleratedGarbage) {
         flush();
         for (Table table : Table.values()) {
             guard.run(() -> Merges.mergeAll(db, family(table)));
         }
         guard.run(() ->
-                Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace()));
+                Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace(), toleratedGarbage));
     }
 
     /// Includes what the next flush will write.

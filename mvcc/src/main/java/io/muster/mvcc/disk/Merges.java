@@ -9,9 +9,6 @@ import org.rocksdb.RocksDBException;
 
 /// The RocksDB compactions that free space on request.
 final class Merges {
-    /// Blob files are rewritten if more than this part of them is garbage.
-    private static final int GARBAGE_PART = 10;
-
     private static final int MAX_ROUNDS = 32;
 
     private Merges() {}
@@ -29,10 +26,13 @@ final class Merges {
     /// Call it after [#mergeAll], which finds the garbage.
     ///
     /// RocksDB's own collection is off otherwise: it would rewrite old values at every merge, garbage or not.
-    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, long freeBytes) throws RocksDBException {
+    ///
+    /// @param tolerated nothing is moved unless more than this share of the files is garbage
+    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, long freeBytes, double tolerated)
+            throws RocksDBException {
         long total = db.getLongProperty(table, "rocksdb.live-blob-file-size");
         long garbage = db.getLongProperty(table, "rocksdb.live-blob-file-garbage-size");
-        if (garbage <= total / GARBAGE_PART) {
+        if (garbage <= total * tolerated) {
             return;
         }
         long room = Math.max(1, freeBytes / 2);

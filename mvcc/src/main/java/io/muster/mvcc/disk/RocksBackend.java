@@ -115,6 +115,14 @@ final class RocksBackend implements Backend {
     }
 
     @Override
+    public void reclaimMostSpace() {
+        if (writer() != null || reader != null) {
+            writable().reclaimMostSpace();
+            generation.restrictFiles();
+        }
+    }
+
+    @Override
     public synchronized void close() {
         closed = true;
         Database database = reader;

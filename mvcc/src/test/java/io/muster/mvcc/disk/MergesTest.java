@@ -31,7 +31,7 @@ class MergesTest {
             }
             Merges.mergeAll(db, db.getDefaultColumnFamily());
 
-            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes);
+            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes, 0);
 
             assertEquals(0, db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
             for (byte i = 0; i < FILES; i++) {

@@ -14,6 +14,7 @@ import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.DiskFullException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -208,7 +209,7 @@ final class V3Applier {
 
     /// See [V3Log#defragment].
     CompletableFuture<Result<Long>> defragment() {
-        return purged().thenCompose(_ -> defragmenter.run());
+        return purged().thenCompose(_ -> defragmenter.run(Backend::reclaimSpace));
     }
 
     /// Deletes compacted history, in small steps between the entries.
@@ -302,7 +303,7 @@ final class V3Applier {
         }
         reclaiming = true;
         var _ = defragmenter
-                .run()
+                .run(Backend::reclaimMostSpace)
                 .thenAccept(size -> jobs.add(() -> {
                     reclaiming = false;
                     if (size instanceof Result.Ok<Long>) {

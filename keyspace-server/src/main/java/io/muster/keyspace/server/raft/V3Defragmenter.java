@@ -3,10 +3,12 @@ package io.muster.keyspace.server.raft;
 import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.DiskFullException;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +30,9 @@ final class V3Defragmenter {
     }
 
     /// Gives the size on disk afterwards.
-    synchronized CompletableFuture<Result<Long>> run() {
+    ///
+    /// @param how [Backend#reclaimSpace] or [Backend#reclaimMostSpace]
+    synchronized CompletableFuture<Result<Long>> run(Consumer<Backend> how) {
         if (closed) {
             return CompletableFuture.completedFuture(V3Error.STOPPED.result());
         }
@@ -39,7 +43,7 @@ final class V3Defragmenter {
         CompletableFuture<Result<Long>> size = new CompletableFuture<>();
         waiting.add(size);
         loop.execute(() -> {
-            size.complete(reclaimSpace());
+            size.complete(reclaimSpace(how));
             waiting.removeIf(CompletableFuture::isDone);
         });
         return size;
@@ -55,10 +59,10 @@ final class V3Defragmenter {
         waiting.forEach(size -> size.complete(V3Error.STOPPED.result()));
     }
 
-    private Result<Long> reclaimSpace() {
+    private Result<Long> reclaimSpace(Consumer<Backend> how) {
         try {
             LOG.info("defragmenting the v3 store bytes={}", data.diskBytes());
-            data.backend().reclaimSpace();
+            how.accept(data.backend());
             long bytes = data.diskBytes();
             LOG.info("defragmented the v3 store bytes={}", bytes);
             return Result.of(bytes);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +49,24 @@ class V3SpaceTest {
             Eventually.await("the space", Duration.ofMinutes(2), member.v3()::diskBytes, size -> size < 2_000_000);
             assertEquals(kept, get(member, "kept0"));
             assertEquals(value, get(member, "replaced"));
+        }
+    }
+
+    @Test
+    void defragmentationFreesASmallShareOfGarbage(@TempDir Path root) {
+        byte[] bytes = new byte[150_000];
+        new Random(1).nextBytes(bytes);
+        String value = Base64.getEncoder().encodeToString(bytes);
+        try (TestCluster cluster = TestCluster.startStable(root, 1)) {
+            Member member = cluster.member(1);
+            for (int i = 0; i < 20; i++) {
+                put(member, "key" + i, value);
+            }
+            long before = ok(member.v3().defragment());
+            ok(member.v3().propose(compact(put(member, "key0", ""))));
+
+            assertTrue(ok(member.v3().defragment()) < before - 100_000);
+            assertEquals(value, get(member, "key1"));
         }
     }
 }
