@@ -27,6 +27,9 @@ public interface Backend extends TableReader, AutoCloseable {
         reclaimSpace();
     }
 
+    /// Waits for the end of the open views that may keep deleted rows on disk. The caller must have none.
+    default void awaitOpenViews() {}
+
     long diskBytes();
 
     @Override

@@ -15,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -37,6 +38,8 @@ final class Database implements Backend {
 
     /// The share of the blob files that is not worth rewriting all of them for.
     private static final double TOLERATED_GARBAGE = 0.1;
+
+    private static final long VIEW_POLL_NANOS = 20_000_000;
 
     private final Path directory;
     private final RocksDB db;
@@ -149,6 +152,20 @@ final class Database implements Backend {
         }
         guard.run(() ->
                 Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace(), toleratedGarbage));
+    }
+
+    @Override
+    public void awaitOpenViews() {
+        long written = guard.call(db::getLatestSequenceNumber);
+        while (guard.call(() -> hasViewBefore(written))) {
+            LockSupport.parkNanos(VIEW_POLL_NANOS);
+        }
+    }
+
+    private boolean hasViewBefore(long sequence) throws RocksDBException {
+        // 0 without a view. A view of an empty database keeps no rows.
+        long oldest = db.getLongProperty(family(Table.META), "rocksdb.oldest-snapshot-sequence");
+        return oldest > 0 && oldest < sequence;
     }
 
     /// Includes what the next flush will write.

@@ -123,6 +123,14 @@ final class RocksBackend implements Backend {
     }
 
     @Override
+    public void awaitOpenViews() {
+        Database database = writer();
+        if (database != null) {
+            database.awaitOpenViews();
+        }
+    }
+
+    @Override
     public synchronized void close() {
         closed = true;
         Database database = reader;

@@ -62,7 +62,9 @@ final class V3Defragmenter {
     private Result<Long> reclaimSpace(Consumer<Backend> how) {
         try {
             LOG.info("defragmenting the v3 store bytes={}", data.diskBytes());
-            how.accept(data.backend());
+            Backend backend = data.backend();
+            backend.awaitOpenViews();
+            how.accept(backend);
             long bytes = data.diskBytes();
             LOG.info("defragmented the v3 store bytes={}", bytes);
             return Result.of(bytes);

@@ -5,6 +5,7 @@ import static io.muster.keyspace.server.raft.V3Writes.get;
 import static io.muster.keyspace.server.raft.V3Writes.ok;
 import static io.muster.keyspace.server.raft.V3Writes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.log.SnapshotContent;
@@ -13,6 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,16 +42,40 @@ class V3SpaceTest {
             SnapshotContent backup = duringBackup ? member.state().join() : null;
             ok(member.v3().propose(compact(revision)));
             if (backup != null) {
-                // A background defragmentation, if one has started, ends before this one.
                 member.v3().purged().join();
-                ok(member.v3().defragment());
+                var requested = member.v3().defragment();
+                assertThrows(TimeoutException.class, () -> requested.get(1, TimeUnit.SECONDS));
                 assertTrue(member.v3().diskBytes() > 30_000_000);
                 backup.release();
+                assertTrue(ok(requested) < 2_000_000);
             }
 
             Eventually.await("the space", Duration.ofMinutes(2), member.v3()::diskBytes, size -> size < 2_000_000);
             assertEquals(kept, get(member, "kept0"));
             assertEquals(value, get(member, "replaced"));
+        }
+    }
+
+    @Test
+    void theSpaceReturnsAfterALongRead(@TempDir Path root) throws InterruptedException {
+        byte[] bytes = new byte[600_000];
+        new Random(1).nextBytes(bytes);
+        String value = Base64.getEncoder().encodeToString(bytes);
+        try (TestCluster cluster = TestCluster.startStable(root, 1)) {
+            Member member = cluster.member(1);
+            long revision = 0;
+            for (int i = 0; i < 50; i++) {
+                put(member, "kept" + i, value.substring(0, 1000));
+                revision = put(member, "replaced", value);
+            }
+            try (var _ = member.v3().view()) {
+                ok(member.v3().propose(compact(revision)));
+                member.v3().purged().join();
+                // Long enough for a defragmentation that does not wait.
+                Thread.sleep(2000);
+            }
+
+            Eventually.await("the space", Duration.ofMinutes(2), member.v3()::diskBytes, size -> size < 2_000_000);
         }
     }
 
