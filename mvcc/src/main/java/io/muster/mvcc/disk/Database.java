@@ -5,7 +5,6 @@ import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -87,7 +86,7 @@ final class Database implements Backend {
             throw Failures.of(directory, e);
         }
         try {
-            database.guard.run(database::requireBlobFiles);
+            database.guard.run(() -> BlobFiles.requireComplete(database.db, directory));
             return database;
         } catch (RuntimeException e) {
             database.close();
@@ -188,19 +187,6 @@ final class Database implements Backend {
             guard.run(() -> db.cancelAllBackgroundWork(false));
         }
         guard.close();
-    }
-
-    /// RocksDB notices a missing table file when it opens, but a missing blob file only when it reads a value.
-    private void requireBlobFiles() throws RocksDBException {
-        for (String name : db.getLiveFiles(false).files) {
-            Path file = Path.of(directory.toString(), name);
-            // A merge may have deleted it since it was listed.
-            if (name.endsWith(".blob")
-                    && Files.notExists(file)
-                    && db.getLiveFiles(false).files.contains(name)) {
-                throw Failures.missing(directory, file);
-            }
-        }
     }
 
     /// After a failed flush, RocksDB resumes only when no flush is queued, and each one that is requested meanwhile

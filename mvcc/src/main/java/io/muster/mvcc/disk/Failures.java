@@ -3,6 +3,7 @@ package io.muster.mvcc.disk;
 import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.DiskFullException;
+import java.io.EOFException;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -58,6 +59,10 @@ final class Failures {
 
     static UncheckedIOException missing(Path directory, Path file) {
         return damaged(directory, file.getFileName() + " is missing", new NoSuchFileException(file.toString()));
+    }
+
+    static UncheckedIOException truncated(Path directory, Path file) {
+        return damaged(directory, file.getFileName() + " is truncated", new EOFException(file.toString()));
     }
 
     /// Each failed attempt to open a database leaves files, so it is not made without some free space.

@@ -1,0 +1,67 @@
+package io.muster.mvcc.disk;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/// RocksDB notices a missing or truncated table file when it opens, but such a blob file only when it reads a value.
+final class BlobFiles {
+    private static final int FOOTER_BYTES = 32;
+    private static final int FOOTER_MAGIC = 0x00248f37;
+
+    private BlobFiles() {}
+
+    /// Reads no file if their sizes add up. A different sum proves nothing, because a merge may be running.
+    static void requireComplete(RocksDB db, Path directory) throws RocksDBException {
+        List<Path> files = live(db, directory);
+        long bytes = files.stream().mapToLong(file -> file.toFile().length()).sum();
+        if (bytes == db.getAggregatedLongProperty("rocksdb.live-blob-file-size")) {
+            return;
+        }
+        for (Path file : files) {
+            try {
+                if (!hasFooter(file)) {
+                    throw Failures.truncated(directory, file);
+                }
+            } catch (NoSuchFileException _) {
+                // A merge may have deleted it since it was listed.
+                if (live(db, directory).contains(file)) {
+                    throw Failures.missing(directory, file);
+                }
+            } catch (IOException e) {
+                throw Failures.of(directory, e);
+            }
+        }
+    }
+
+    private static List<Path> live(RocksDB db, Path directory) throws RocksDBException {
+        return db.getLiveFiles(false).files.stream()
+                .filter(name -> name.endsWith(".blob"))
+                .map(name -> Path.of(directory.toString(), name))
+                .toList();
+    }
+
+    /// RocksDB writes and syncs the footer before it lists a file.
+    private static boolean hasFooter(Path file) throws IOException {
+        long start = Files.size(file) - FOOTER_BYTES;
+        if (start < 0) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(file)) {
+            ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            while (magic.hasRemaining()) {
+                if (channel.read(magic, start + magic.position()) < 0) {
+                    return false;
+                }
+            }
+            return magic.getInt(0) == FOOTER_MAGIC;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.muster.mvcc.disk;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.mvcc.backend.DamagedStoreException;
+import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BlobFilesTest {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 32, 500, Integer.MAX_VALUE})
+    void theTruncatedFileIsReportedAtTheStart(int lostBytes, @TempDir Path store) throws IOException {
+        byte[] value = new byte[1000];
+        new Random(1).nextBytes(value);
+        NativeLibrary.load();
+        try (Database database = Database.open(store, Database.Mode.CREATE)) {
+            for (byte i = 0; i < 3; i++) {
+                database.write(List.of(new Mutation(Table.VALUES, new byte[] {i}, value)));
+                database.flush();
+            }
+        }
+        Path newest;
+        try (Stream<Path> files = Files.list(store)) {
+            newest = files.filter(file -> file.toString().endsWith(".blob"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
+        byte[] content = Files.readAllBytes(newest);
+        Files.write(newest, Arrays.copyOf(content, Math.max(0, content.length - lostBytes)));
+
+        for (Database.Mode mode : List.of(Database.Mode.READ, Database.Mode.WRITE)) {
+            var failure = assertThrows(DamagedStoreException.class, () -> Database.open(store, mode));
+            String message = String.valueOf(failure.getMessage());
+            assertTrue(message.contains(newest.getFileName() + " is truncated"), message);
+        }
+    }
+}
