@@ -7,17 +7,20 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// RocksDB notices a missing or truncated table file when it opens, but such a blob file only when it reads a value.
+/// The blob files of a database.
 final class BlobFiles {
     private static final int FOOTER_BYTES = 32;
     private static final int FOOTER_MAGIC = 0x00248f37;
 
     private BlobFiles() {}
 
+    /// RocksDB notices a missing or truncated table file when it opens, but such a blob file only at a read.
+    ///
     /// Reads no file if their sizes add up. A different sum proves nothing, because a merge may be running.
     static void requireComplete(RocksDB db, Path directory) throws RocksDBException {
         List<Path> files = live(db, directory);
@@ -39,6 +42,18 @@ final class BlobFiles {
                 throw Failures.of(directory, e);
             }
         }
+    }
+
+    /// Oldest first.
+    static List<Long> sizes(RocksDB db) throws RocksDBException {
+        return live(db, Path.of(db.getName())).stream()
+                .sorted(Comparator.comparingLong(BlobFiles::number))
+                .map(file -> file.toFile().length())
+                .toList();
+    }
+
+    private static long number(Path file) {
+        return Long.parseLong(String.valueOf(file.getFileName()).replace(".blob", ""));
     }
 
     private static List<Path> live(RocksDB db, Path directory) throws RocksDBException {

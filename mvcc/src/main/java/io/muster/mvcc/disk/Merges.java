@@ -1,5 +1,7 @@
 package io.muster.mvcc.disk;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -35,19 +37,36 @@ final class Merges {
         if (garbage <= total * tolerated) {
             return;
         }
-        long room = Math.max(1, freeBytes / 2);
-        int rounds = Math.clamp(Math.ceilDiv(total - garbage, room), 1, MAX_ROUNDS);
-        long files = blobFiles(db, table);
-        long perRound = Math.ceilDiv(files, rounds);
+        long room = Math.max(freeBytes / 2, total / MAX_ROUNDS);
         try {
-            for (long left = files; left > 0; left -= perRound) {
+            for (int files : rounds(BlobFiles.sizes(db), room)) {
                 // RocksDB takes a share of the present files, which become fewer, and rounds their number down.
-                collectOldest(db, table, Math.min(1, (Math.min(left, perRound) + 0.5) / blobFiles(db, table)));
+                collectOldest(db, table, Math.min(1, (files + 0.5) / blobFiles(db, table)));
                 mergeAll(db, table);
             }
         } finally {
             collectOldest(db, table, 0);
         }
+    }
+
+    /// The number of files in each round: as many as fit into `room` bytes, and at least one.
+    static List<Integer> rounds(List<Long> sizes, long room) {
+        List<Integer> rounds = new ArrayList<>();
+        int files = 0;
+        long bytes = 0;
+        for (long size : sizes) {
+            if (files > 0 && bytes + size > room) {
+                rounds.add(files);
+                files = 0;
+                bytes = 0;
+            }
+            files++;
+            bytes += size;
+        }
+        if (files > 0) {
+            rounds.add(files);
+        }
+        return rounds;
     }
 
     private static long blobFiles(RocksDB db, ColumnFamilyHandle table) throws RocksDBException {

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,6 +16,12 @@ import org.rocksdb.RocksDBException;
 
 class MergesTest {
     private static final int FILES = 8;
+
+    @Test
+    void roundsAreLimitedByBytes() {
+        assertEquals(List.of(1, 1, 5), Merges.rounds(List.of(64L, 64L, 64L, 1L, 1L, 1L, 1L), 100));
+        assertEquals(List.of(1, 1), Merges.rounds(List.of(64L, 64L), 0));
+    }
 
     @ParameterizedTest
     @ValueSource(longs = {1_000_000, 10_000, 5_000, 1_000})
