@@ -199,7 +199,17 @@ final class MemberRecord {
 
     private void join(SimulatedHistory history) {
         joined = history;
-        entries.values().forEach(entry -> history.log().written(id, entry, terms.getOrDefault(entry.index() - 1, 0L)));
+        for (LogRecord.Entry entry : entries.values()) {
+            if (!isLeftOver(entry, history.log())) {
+                history.log().written(id, entry, terms.getOrDefault(entry.index() - 1, 0L));
+            }
+        }
+    }
+
+    // After a second bootstrap, an uncommitted entry may have the index and term of one in the new history. The member
+    // drops it when it learns that history's ID. If it applied it instead, its state would differ.
+    private boolean isLeftOver(LogRecord.Entry entry, CommittedLog log) {
+        return entry.index() > committed && log.has(entry.index(), entry.term()) && !log.has(entry);
     }
 
     // A member without a log votes in the history of the candidate.
