@@ -101,6 +101,7 @@ class ContradictedChangeTest {
                 .setPreviousLogIndex(previousIndex)
                 .setPreviousLogTerm(previousIndex == 0 ? 0 : 1)
                 .setCommitIndex(commit)
+                .setFlowControlSequenceNumber(1)
                 .setLogEntries(entries)
                 .build();
     }
