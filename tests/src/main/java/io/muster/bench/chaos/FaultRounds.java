@@ -69,7 +69,8 @@ final class FaultRounds {
         boolean first = true;
         do {
             for (Fault fault : schedule.round()) {
-                if (first || System.nanoTime() < end) {
+                // A round begins below the cluster version of v3, whose clients must run before the end.
+                if (first || System.nanoTime() < end || fault instanceof OperatorFault.MixedVersions) {
                     bring(fault, schedule.length(fault), check);
                 }
             }
