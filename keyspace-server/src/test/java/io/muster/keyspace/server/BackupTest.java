@@ -13,6 +13,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.URI;
@@ -21,6 +22,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -100,6 +102,22 @@ class BackupTest {
             }
         });
         assertEquals(201, servers.put(second, "/more", "1"));
+    }
+
+    @Test
+    void backupOfAMemberWithoutARecordedNameStartsUnderTheConfiguredName() throws Exception {
+        Backup named = Backup.of(first.dataDir(), null, root);
+        MemberInfo unnamed =
+                new MemberInfo(named.member().id(), "", named.member().peerUrls(), List.of());
+        Place second = servers.place("second");
+
+        NewCluster.alone(new Backup(unnamed, named.image(), named.v3Warning(), named.origin()))
+                .begin(second.dataDir(), null, named.image());
+
+        servers.start(second);
+        Eventually.polling("the name", Duration.ofMillis(20))
+                .until(() -> servers.members(second).getFirst().name().equals("second"));
+        assertEquals(200, servers.get(second.clientUrl() + "/v2/keys/leader").statusCode());
     }
 
     /// As one recovers a machine whose configuration goes on to name the cluster that was lost.

@@ -60,7 +60,9 @@ public final class NewCluster {
     public static NewCluster alone(Backup backup) {
         MemberInfo former = backup.member();
         String token = "backup-" + UUID.randomUUID();
-        MemberInfo self = InitialCluster.member(former.name(), former.peerUrls(), token);
+        // A directory lacks the name until shortly after the member has published it. Every start publishes it again.
+        String name = former.name().isEmpty() ? "default" : former.name();
+        MemberInfo self = InitialCluster.member(name, former.peerUrls(), token);
         InitialCluster cluster = new InitialCluster(List.of(self));
         return new NewCluster(self, MemberIdentity.ofBackup(cluster.clusterId(), self), backup.origin());
     }
