@@ -115,8 +115,8 @@ class BackupTest {
                 .begin(second.dataDir(), null, named.image());
 
         servers.start(second);
-        Eventually.polling("the name", Duration.ofMillis(20))
-                .until(() -> servers.members(second).getFirst().name().equals("second"));
+        Eventually.polling("the name", Duration.ofMillis(20)).until(() -> servers.members(second).stream()
+                .anyMatch(member -> member.name().equals("second")));
         assertEquals(200, servers.get(second.clientUrl() + "/v2/keys/leader").statusCode());
     }
 
