@@ -44,6 +44,7 @@ final class Database implements Backend {
     private final RocksDB db;
     private final RocksSettings settings;
     private final Map<Table, ColumnFamilyHandle> families = new EnumMap<>(Table.class);
+    private final Map<Table, Integer> familyIds = new EnumMap<>(Table.class);
     private final Guard guard;
     private final AtomicBoolean cancelled;
 
@@ -53,7 +54,9 @@ final class Database implements Backend {
         this.settings = settings;
         Iterator<ColumnFamilyHandle> handle = handles.iterator();
         for (Table table : Table.values()) {
-            families.put(table, handle.next());
+            ColumnFamilyHandle family = handle.next();
+            families.put(table, family);
+            familyIds.put(table, family.getID());
         }
         this.cancelled = new AtomicBoolean(mode == Mode.READ);
         this.guard = new Guard(directory, () -> {
@@ -112,15 +115,7 @@ final class Database implements Backend {
     @Override
     public void write(List<Mutation> mutations) {
         guard.run(() -> {
-            try (WriteBatch batch = new WriteBatch()) {
-                for (Mutation mutation : mutations) {
-                    byte[] value = mutation.value();
-                    if (value == null) {
-                        batch.delete(family(mutation.table()), mutation.key());
-                    } else {
-                        batch.put(family(mutation.table()), mutation.key(), value);
-                    }
-                }
+            try (WriteBatch batch = new WriteBatch(BatchBytes.of(mutations, this::familyId))) {
                 db.write(settings.write, batch);
             }
         });
@@ -204,6 +199,10 @@ final class Database implements Backend {
 
     private ColumnFamilyHandle family(Table table) {
         return Objects.requireNonNull(families.get(table));
+    }
+
+    private int familyId(Table table) {
+        return Objects.requireNonNull(familyIds.get(table));
     }
 
     private Cursor scan(Guard owner, @Nullable Snapshot snapshot, Table table, byte[] from, byte @Nullable [] to) {

@@ -123,6 +123,27 @@ class BackendContractTest {
     }
 
     @Test
+    void oneWriteKeepsItsOrderAndRowsOfAnyLength() {
+        List<Mutation> changes = new ArrayList<>();
+        // These lengths take one to four bytes in a serialized batch.
+        for (int length : List.of(0, 1, 127, 128, 16_383, 16_384, 1 << 21)) {
+            byte[] bytes = new byte[length];
+            random.nextBytes(bytes);
+            changes.add(new Mutation(Table.VALUES, bytes, null));
+            changes.add(new Mutation(Table.VALUES, bytes, bytes));
+            changes.add(new Mutation(Table.AUTH, bytes, bytes));
+            changes.add(new Mutation(Table.AUTH, bytes, null));
+        }
+        NavigableMap<String, String> model = new TreeMap<>();
+        changes.forEach(change -> apply(model, change));
+
+        directory.current().write(changes);
+        directory.current().write(List.of());
+
+        assertEquals(model, HexRows.of(directory.current()));
+    }
+
+    @Test
     void aCursorDoesNotSeeLaterWrites() {
         Backend backend = directory.current();
         backend.write(List.of(put(Table.META, "01", "aa")));
