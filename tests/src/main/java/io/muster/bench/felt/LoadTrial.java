@@ -28,7 +28,8 @@ public final class LoadTrial implements Trial {
     private static final Duration LENGTH = Duration.ofSeconds(2);
     private static final Duration TRIAL = Duration.ofSeconds(1);
     private static final Duration WARM_UP = Duration.ofSeconds(5);
-    private static final int ROUNDS = 3;
+    private static final Duration WRITE_WARM_UP = Duration.ofSeconds(20);
+    private static final int ROUNDS = 5;
 
     private final List<Cell> cells;
 
@@ -105,6 +106,12 @@ public final class LoadTrial implements Trial {
         clusters.forEach((peer, cluster) -> {
             leaders.put(peer, cluster::leaderClient);
             load.warmUp(cluster.leaderClient(), kinds, WARM_UP);
+            if (kinds.contains("write")) {
+                // Few clients make many log entries, whose code the JVM would otherwise compile during the rounds.
+                for (int clients : List.of(64, 4)) {
+                    var _ = wrk.run("write", "", cluster.leaderClient(), clients, 1, WRITE_WARM_UP);
+                }
+            }
         });
         for (Cell cell : wanted) {
             load.measure(cell.kind(), leaders, cell.clients()).forEach((peer, figures) -> {

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 /// Puts, transactions, ranges and lists at the leaders of two clusters in turn, while the other cluster is idle.
 final class RequestTrial implements Trial {
     private static final int PAGE_SIZE = 500;
-    private static final int WARM_UP_CLIENTS = 64;
+    /// Many clients exercise the code of each request, and few that of each log entry.
+    private static final List<Integer> WARM_UP_CLIENTS = List.of(64, 4);
 
     /// One load, and the rows that it gives.
     private record Cell(String kind, Function<KeySet, Load.Client> client, int clients, Row rate, Row p99, Row cpu) {
@@ -74,11 +75,10 @@ final class RequestTrial implements Trial {
                 // Most of the code is common to all kinds of request.
                 Duration time = warm.isEmpty() ? warmUp : warmUp.dividedBy(3);
                 for (Target target : targets) {
-                    Load.run(
-                            target.leaderUrl(),
-                            WARM_UP_CLIENTS,
-                            () -> cell.client().apply(target.keys()),
-                            time);
+                    for (int clients : WARM_UP_CLIENTS) {
+                        Load.run(
+                                target.leaderUrl(), clients, () -> cell.client().apply(target.keys()), time);
+                    }
                 }
                 warm.add(cell.kind());
             }
