@@ -23,6 +23,8 @@ final class SimulatedHistory {
     private final Map<Long, Long> missing = new HashMap<>();
     private final Set<Long> committedMembers = new HashSet<>();
     private Set<Long> voters;
+    private Set<Long> previousVoters = Set.of();
+    private long groupIndex;
     private boolean mayLackQuorum;
 
     SimulatedHistory(World world, int number, Origin origin, CommittedLog log) {
@@ -50,8 +52,12 @@ final class SimulatedHistory {
     void applied(long member, LogProbe probe, long index, long term) {
         int version = log.image().cluster().version();
         if (log.applied(index, term, probe.term())) {
-            // A leader may commit an entry and change the voters in one step.
-            Set<Long> before = index < probe.groupIndex() ? voters : probe.voters();
+            // A leader may commit several entries and change the voters in one step.
+            if (probe.groupIndex() != groupIndex) {
+                groupIndex = probe.groupIndex();
+                previousVoters = voters;
+            }
+            Set<Long> before = index < groupIndex ? previousVoters : probe.voters();
             voters = probe.voters();
             Set<Long> holders = holders(index, term);
             if (!isQuorum(holders, voters) && !isQuorum(holders, before)) {
