@@ -32,7 +32,8 @@ final class LargeStoreTrial implements Trial {
     private static final int RESTARTS = 3;
     private static final int WRITERS = 8;
     private static final int WARM_UP_SECONDS = 45;
-    private static final int SECONDS_AFTER_COMPACTION = 30;
+    /// Includes the defragmentation, which reads all values from disk.
+    private static final int SECONDS_AFTER_COMPACTION = 90;
     /// The ranges of keys that begin with the same three hexadecimal digits.
     private static final int RANGES = 4096;
 
@@ -42,7 +43,7 @@ final class LargeStoreTrial implements Trial {
     private static final Row WAIT = Row.lower("compact-wait", "compacting 90 % of 2 GB: slowest write, ms");
     private static final Row FAILED = Row.lower("compact-failed", "  failed writes");
     private static final Row BEFORE = Row.lower("compact-before", "  data directory before, MB");
-    private static final Row AFTER = Row.lower("compact-after", "  data directory 30 s after, without defrag, MB");
+    private static final Row AFTER = Row.lower("compact-after", "  data directory 90 s after, without defrag, MB");
 
     @Override
     public List<Row> rows() {
@@ -73,6 +74,8 @@ final class LargeStoreTrial implements Trial {
                 if (stage.wants(JOIN, ELECTIONS)) {
                     stage.progress("adding a member to " + peer);
                     join(stage, peer, server, writers);
+                    // The leader deletes the snapshot that it sent only after further writes.
+                    writers.until(after(WARM_UP_SECONDS));
                 }
                 if (stage.wants(WAIT, FAILED, AFTER)) {
                     compact(stage, peer, writers);
