@@ -76,6 +76,12 @@ final class FaultRounds {
             }
             first = false;
         } while (System.nanoTime() < end);
+        // Some faults must hit a short window, and a run counts only if every kind has.
+        for (Fault fault : schedule.round()) {
+            if (kinds.contains(fault.name()) && counts.struck().getOrDefault(fault.name(), 0) == 0) {
+                bring(fault, schedule.length(fault), check);
+            }
+        }
     }
 
     private void bring(Fault fault, Duration length, Consumer<Fault> check) throws InterruptedException {
