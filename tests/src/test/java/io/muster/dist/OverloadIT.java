@@ -45,6 +45,7 @@ class OverloadIT {
                                     FloodKind.BODIES, 8,
                                     FloodKind.SLOW_HEADS, 100,
                                     FloodKind.WATCHES, 400),
+                            /* nice= */ 0,
                             List.of(
                                     "--max-connections=300",
                                     "--max-watches=200",

@@ -106,11 +106,12 @@ final class DiscoveryOverload {
     }
 
     private static Flood common(FloodKind kind, int clients) {
-        return service -> FloodProcess.start(service, kind, clients);
+        return service -> FloodProcess.start(service, kind, clients, FloodProcess.LOWEST_PRIORITY);
     }
 
     private static Flood own(SeekerFlood.Kind kind, int clients) {
-        return service -> FloodProcess.start(SeekerFlood.class, service, kind.name(), clients);
+        return service ->
+                FloodProcess.start(SeekerFlood.class, service, kind.name(), clients, FloodProcess.LOWEST_PRIORITY);
     }
 
     private void flood(String what, CappedService service, Latencies quiet, List<String> registered, Flood flood)

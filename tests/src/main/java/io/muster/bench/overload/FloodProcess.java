@@ -8,6 +8,9 @@ import java.util.concurrent.TimeUnit;
 
 /// The handle of a flood in its own process.
 final class FloodProcess implements AutoCloseable {
+    /// The nice value of a flood that takes no CPU time from the server, as if it came from another machine.
+    static final int LOWEST_PRIORITY = 19;
+
     private static final long STOP_SECONDS = 10;
 
     // More than most processes get; root may raise the limit.
@@ -20,18 +23,18 @@ final class FloodProcess implements AutoCloseable {
     }
 
     /// Starts a flood of a common kind.
-    static FloodProcess start(URI server, FloodKind kind, int clients) throws IOException {
-        return start(FloodProgram.class, server, kind.name(), clients);
+    static FloodProcess start(URI server, FloodKind kind, int clients, int nice) throws IOException {
+        return start(FloodProgram.class, server, kind.name(), clients, nice);
     }
 
     /// Starts a flood program. Its arguments are a port, a kind and a number of clients, and it prints its
     /// counts at the end of its input.
-    static FloodProcess start(Class<?> program, URI server, String kind, int clients) throws IOException {
+    static FloodProcess start(Class<?> program, URI server, String kind, int clients, int nice) throws IOException {
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         return new FloodProcess(new ProcessBuilder(
                         "/bin/sh",
                         "-c",
-                        "ulimit -n " + DESCRIPTORS + " 2>/dev/null; exec nice -n 19 \"$@\"",
+                        "ulimit -n " + DESCRIPTORS + " 2>/dev/null; exec nice -n " + nice + " \"$@\"",
                         "flood",
                         java.toString(),
                         "-XX:+UseSerialGC",
@@ -44,6 +47,11 @@ final class FloodProcess implements AutoCloseable {
                         String.valueOf(clients))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start());
+    }
+
+    /// Whether a [FloodProgram] has yet to connect its first clients.
+    boolean isStarting() throws IOException {
+        return process.isAlive() && process.getInputStream().available() == 0;
     }
 
     /// Ends the flood, and returns its counts.

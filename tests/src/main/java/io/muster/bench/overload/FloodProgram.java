@@ -10,12 +10,15 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /// A program that floods a server until the end of its input. Each of its clients starts again one second after
-/// a rejection or a closed connection. At the end it prints counts.
+/// a rejection or a closed connection. It prints an empty line when its first clients have tried to connect, and
+/// counts at the end.
 public final class FloodProgram {
     private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int FIRST_CLIENTS = 500;
     private static final int BODY_BYTES = 50_000_000;
     private static final int PART_BYTES = 64 << 10;
 
@@ -25,12 +28,14 @@ public final class FloodProgram {
 
     private final InetSocketAddress server;
     private final FloodKind kind;
+    private final AtomicInteger firstAttempts;
     private final LongAdder begun = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder cut = new LongAdder();
     private final LongAdder held = new LongAdder();
 
-    private FloodProgram(InetSocketAddress server, FloodKind kind) {
+    private FloodProgram(InetSocketAddress server, FloodKind kind, int clients) {
+        this.firstAttempts = new AtomicInteger(Math.min(clients, FIRST_CLIENTS));
         this.server = server;
         this.kind = kind;
     }
@@ -40,8 +45,8 @@ public final class FloodProgram {
     /// @param args the port, the kind and the number of clients
     public static void main(String[] args) throws IOException {
         InetSocketAddress server = new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(args[0]));
-        FloodProgram flood = new FloodProgram(server, FloodKind.valueOf(args[1]));
         int clients = Integer.parseInt(args[2]);
+        FloodProgram flood = new FloodProgram(server, FloodKind.valueOf(args[1]), clients);
         for (int i = 0; i < clients; i++) {
             int number = i;
             Thread.startVirtualThread(() -> flood.ask(number));
@@ -75,6 +80,9 @@ public final class FloodProgram {
     }
 
     private void connect(Socket socket, int number) throws IOException {
+        if (firstAttempts.decrementAndGet() == 0) {
+            System.out.println();
+        }
         socket.bind(new InetSocketAddress("127.0.0." + (2 + number / CLIENTS_PER_ADDRESS), 0));
         socket.connect(server);
         begun.increment();

@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 /// The benchmark `./muster bench overload`: the latency of normal clients while others flood the same member. It
 /// also checks that no write is lost.
 ///
-/// The flood is a process of its own on the same machine. It has a lower priority than the server and the normal
-/// clients, like a flood from elsewhere.
+/// The flood is a process of its own on the same machine.
 public final class OverloadBench {
     private static final int WARM_UP_CLIENTS = 100;
+    private static final Duration START_POLL = Duration.ofMillis(100);
     private static final String DISCOVERY_ONLY = "--discovery-only";
 
     private final PrintStream out;
@@ -35,9 +35,15 @@ public final class OverloadBench {
     /// @param warmUp the time of normal clients before any measurement, with a few clients of each flood
     /// @param each the length of each flood
     /// @param clients the number of clients of each flood
+    /// @param nice the nice value of the floods; at a low priority, other busy processes starve them
     /// @param serverFlags further flags for the server
     public record Plan(
-            Duration warmUp, Duration each, Map<FloodKind, Integer> clients, List<String> serverFlags, Path directory) {
+            Duration warmUp,
+            Duration each,
+            Map<FloodKind, Integer> clients,
+            int nice,
+            List<String> serverFlags,
+            Path directory) {
         public Plan {
             clients = Map.copyOf(clients);
             serverFlags = List.copyOf(serverFlags);
@@ -111,7 +117,7 @@ public final class OverloadBench {
             if (few == 0) {
                 continue;
             }
-            try (FloodProcess flood = FloodProcess.start(server, kind, few)) {
+            try (FloodProcess flood = FloodProcess.start(server, kind, few, plan.nice())) {
                 var _ = normal.work(plan.warmUp().dividedBy(FloodKind.values().length));
                 var _ = flood.end();
             }
@@ -124,7 +130,10 @@ public final class OverloadBench {
         if (clients == 0) {
             return;
         }
-        try (FloodProcess flood = FloodProcess.start(server, kind, clients)) {
+        try (FloodProcess flood = FloodProcess.start(server, kind, clients, plan.nice())) {
+            while (flood.isStarting()) {
+                var _ = normal.work(START_POLL);
+            }
             Latencies latencies = normal.work(plan.each());
             double ratio = (double) latencies.percentile(99).toNanos()
                     / quiet.percentile(99).toNanos();
@@ -140,6 +149,6 @@ public final class OverloadBench {
                 FloodKind.WATCHES, options.number("--watches", 30_000),
                 FloodKind.LARGE_VALUES, options.number("--large-values", 16));
         Duration each = Duration.ofSeconds(options.number("--seconds", 60));
-        return new Plan(each, each, clients, List.of(), options.directory());
+        return new Plan(each, each, clients, FloodProcess.LOWEST_PRIORITY, List.of(), options.directory());
     }
 }
