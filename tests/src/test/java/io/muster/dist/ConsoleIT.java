@@ -31,6 +31,7 @@ class ConsoleIT extends InBrowser {
     private static StaticCluster cluster;
     private static V2Client client;
     private static String url;
+    private static boolean v3Started;
 
     @BeforeAll
     static void start() {
@@ -349,7 +350,16 @@ class ConsoleIT extends InBrowser {
         return v3("kv/range", "{'key':'" + base64(key) + "'}").path("kvs").path(0);
     }
 
+    // The first write starts the v3 services and store, which can outlast the client's timeout on a busy machine.
+    private static boolean startV3() throws IOException {
+        return client.postJson("/v3/kv/deleterange", "{\"key\":\"eA==\"}").ok();
+    }
+
     private static JsonNode v3(String path, String json) throws IOException {
+        if (!v3Started) {
+            Eventually.await("the v3 API", ConsoleIT::startV3);
+            v3Started = true;
+        }
         V2Client.Reply reply = client.postJson("/v3/" + path, json.replace('\'', '"'));
         assertTrue(reply.ok(), reply::toString);
         return reply.json();
