@@ -22,7 +22,7 @@ public interface Backend extends TableReader, AutoCloseable {
     /// Frees the disk space of deleted rows, while reads and writes continue. May be called from any thread.
     void reclaimSpace();
 
-    /// Like [#reclaimSpace], but may leave garbage that is not worth its cost.
+    /// Like [#reclaimSpace], but slower, and may leave garbage that is not worth its cost.
     default void reclaimMostSpace() {
         reclaimSpace();
     }

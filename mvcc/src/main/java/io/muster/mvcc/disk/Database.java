@@ -35,9 +35,6 @@ final class Database implements Backend {
         READ
     }
 
-    /// The share of the blob files that is not worth rewriting all of them for.
-    private static final double TOLERATED_GARBAGE = 0.1;
-
     private static final long VIEW_POLL_NANOS = 20_000_000;
 
     private final Path directory;
@@ -131,21 +128,21 @@ final class Database implements Backend {
 
     @Override
     public void reclaimSpace() {
-        reclaim(0);
+        reclaim(/* background= */ false);
     }
 
     @Override
     public void reclaimMostSpace() {
-        reclaim(TOLERATED_GARBAGE);
+        reclaim(/* background= */ true);
     }
 
-    private void reclaim(double toleratedGarbage) {
+    private void reclaim(boolean background) {
         flush();
         for (Table table : Table.values()) {
             guard.run(() -> Merges.mergeAll(db, family(table)));
         }
         guard.run(() ->
-                Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace(), toleratedGarbage));
+                Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace(), background));
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.muster.mvcc.disk;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -12,6 +14,12 @@ import org.rocksdb.RocksDBException;
 /// The RocksDB compactions that free space on request.
 final class Merges {
     private static final int MAX_ROUNDS = 32;
+
+    private static final long MIN_ROUND_BYTES = 64 << 20;
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /// The share of the blob files that is not worth rewriting all of them for in the background.
+    private static final double TOLERATED_GARBAGE = 0.1;
 
     private Merges() {}
 
@@ -24,22 +32,28 @@ final class Merges {
         }
     }
 
-    /// Moves the remaining values to new blob files, oldest first, in rounds that take about half of the free space.
+    /// Moves the remaining values to new blob files, oldest first, in rounds that take at most half of the free space.
     /// Call it after [#mergeAll], which finds the garbage.
     ///
     /// RocksDB's own collection is off otherwise: it would rewrite old values at every merge, garbage or not.
     ///
-    /// @param tolerated nothing is moved unless more than this share of the files is garbage
-    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, long freeBytes, double tolerated)
+    /// @param background whether to tolerate some garbage, and to pause between small rounds. Reading and deleting
+    ///     gigabytes at once delays the Raft log's fsync by hundreds of milliseconds.
+    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, long freeBytes, boolean background)
             throws RocksDBException {
         long total = db.getLongProperty(table, "rocksdb.live-blob-file-size");
         long garbage = db.getLongProperty(table, "rocksdb.live-blob-file-garbage-size");
-        if (garbage <= total * tolerated) {
+        if (garbage <= (background ? total * TOLERATED_GARBAGE : 0)) {
             return;
         }
-        long room = Math.max(freeBytes / 2, total / MAX_ROUNDS);
+        long wanted =
+                background ? smallRound(db.getLongProperty(table, "rocksdb.live-sst-files-size")) : Long.MAX_VALUE;
+        long room = Math.max(Math.min(wanted, freeBytes / 2), total / MAX_ROUNDS);
+        long pause = 0;
         try {
             for (int files : rounds(BlobFiles.sizes(db), room)) {
+                LockSupport.parkNanos(pause);
+                pause = background ? PAUSE_NANOS : 0;
                 // RocksDB takes a share of the present files, which become fewer, and rounds their number down.
                 collectOldest(db, table, Math.min(1, (files + 0.5) / blobFiles(db, table)));
                 mergeAll(db, table);
@@ -47,6 +61,11 @@ final class Merges {
         } finally {
             collectOldest(db, table, 0);
         }
+    }
+
+    // Each round also rewrites the rest of the table, which holds all small values.
+    private static long smallRound(long tableBytes) {
+        return Math.max(MIN_ROUND_BYTES, 2 * tableBytes);
     }
 
     /// The number of files in each round: as many as fit into `room` bytes, and at least one.

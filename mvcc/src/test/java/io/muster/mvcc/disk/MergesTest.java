@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -24,8 +24,9 @@ class MergesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1_000_000, 10_000, 5_000, 1_000})
-    void allGarbageIsCollectedHoweverManyRoundsItTakes(long freeBytes, @TempDir Path store) throws RocksDBException {
+    @CsvSource({"1000000, false", "10000, false", "5000, false", "1000, false", "1000000, true", "20000, true"})
+    void allGarbageIsCollectedHoweverManyRoundsItTakes(long freeBytes, boolean background, @TempDir Path store)
+            throws RocksDBException {
         byte[] value = new byte[1000];
         NativeLibrary.load();
         try (var options = new Options().setCreateIfMissing(true).setEnableBlobFiles(true);
@@ -39,7 +40,7 @@ class MergesTest {
             }
             Merges.mergeAll(db, db.getDefaultColumnFamily());
 
-            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes, 0);
+            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes, background);
 
             assertEquals(0, db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
             for (byte i = 0; i < FILES; i++) {

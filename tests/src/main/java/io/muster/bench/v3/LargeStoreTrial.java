@@ -33,7 +33,7 @@ final class LargeStoreTrial implements Trial {
     private static final int WRITERS = 8;
     private static final int WARM_UP_SECONDS = 45;
     /// Includes the defragmentation, which reads all values from disk.
-    private static final int SECONDS_AFTER_COMPACTION = 90;
+    private static final int SECONDS_AFTER_COMPACTION = 150;
     /// The ranges of keys that begin with the same three hexadecimal digits.
     private static final int RANGES = 4096;
 
@@ -43,7 +43,7 @@ final class LargeStoreTrial implements Trial {
     private static final Row WAIT = Row.lower("compact-wait", "compacting 90 % of 2 GB: slowest write, ms");
     private static final Row FAILED = Row.lower("compact-failed", "  failed writes");
     private static final Row BEFORE = Row.lower("compact-before", "  data directory before, MB");
-    private static final Row AFTER = Row.lower("compact-after", "  data directory 90 s after, without defrag, MB");
+    private static final Row AFTER = Row.lower("compact-after", "  data directory 150 s after, without defrag, MB");
 
     @Override
     public List<Row> rows() {
