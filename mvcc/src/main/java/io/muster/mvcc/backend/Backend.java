@@ -1,6 +1,7 @@
 package io.muster.mvcc.backend;
 
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Sorted tables without a write-ahead log: after a crash they hold a prefix of the writes, up to the last [#flush] at
 /// least. Reads may come from any thread, writes from one thread at a time. An I/O error is an `UncheckedIOException`.
@@ -23,7 +24,9 @@ public interface Backend extends TableReader, AutoCloseable {
     void reclaimSpace();
 
     /// Like [#reclaimSpace], but slower, and may leave garbage that is not worth its cost.
-    default void reclaimMostSpace() {
+    ///
+    /// @param superseded whether to end early, because another pass is waiting
+    default void reclaimMostSpace(BooleanSupplier superseded) {
         reclaimSpace();
     }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -128,21 +129,21 @@ final class Database implements Backend {
 
     @Override
     public void reclaimSpace() {
-        reclaim(/* background= */ false);
+        reclaim(/* background= */ false, () -> false);
     }
 
     @Override
-    public void reclaimMostSpace() {
-        reclaim(/* background= */ true);
+    public void reclaimMostSpace(BooleanSupplier superseded) {
+        reclaim(/* background= */ true, superseded);
     }
 
-    private void reclaim(boolean background) {
+    private void reclaim(boolean background, BooleanSupplier superseded) {
         flush();
         for (Table table : Table.values()) {
             guard.run(() -> Merges.mergeAll(db, family(table)));
         }
-        guard.run(() ->
-                Merges.collectBlobs(db, family(Table.VALUES), directory.toFile().getUsableSpace(), background));
+        guard.run(() -> Merges.collectBlobs(
+                db, family(Table.VALUES), directory.toFile().getUsableSpace(), background, superseded));
     }
 
     @Override

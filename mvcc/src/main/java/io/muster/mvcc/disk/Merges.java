@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -39,7 +40,8 @@ final class Merges {
     ///
     /// @param background whether to tolerate some garbage, and to pause between small rounds. Reading and deleting
     ///     gigabytes at once delays the Raft log's fsync by hundreds of milliseconds.
-    static void collectBlobs(RocksDB db, ColumnFamilyHandle table, long freeBytes, boolean background)
+    static void collectBlobs(
+            RocksDB db, ColumnFamilyHandle table, long freeBytes, boolean background, BooleanSupplier superseded)
             throws RocksDBException {
         long total = db.getLongProperty(table, "rocksdb.live-blob-file-size");
         long garbage = db.getLongProperty(table, "rocksdb.live-blob-file-garbage-size");
@@ -52,6 +54,9 @@ final class Merges {
         long pause = 0;
         try {
             for (int files : rounds(BlobFiles.sizes(db), room)) {
+                if (superseded.getAsBoolean()) {
+                    return;
+                }
                 LockSupport.parkNanos(pause);
                 pause = background ? PAUSE_NANOS : 0;
                 // RocksDB takes a share of the present files, which become fewer, and rounds their number down.

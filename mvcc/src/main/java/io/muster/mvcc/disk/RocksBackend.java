@@ -7,6 +7,7 @@ import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -115,9 +116,9 @@ final class RocksBackend implements Backend {
     }
 
     @Override
-    public void reclaimMostSpace() {
+    public void reclaimMostSpace(BooleanSupplier superseded) {
         if (writer() != null || reader != null) {
-            writable().reclaimMostSpace();
+            writable().reclaimMostSpace(superseded);
             generation.restrictFiles();
         }
     }

@@ -2,6 +2,7 @@ package io.muster.mvcc.disk;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +41,9 @@ class MergesTest {
             }
             Merges.mergeAll(db, db.getDefaultColumnFamily());
 
-            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes, background);
+            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes, background, () -> true);
+            assertNotEquals(0, db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
+            Merges.collectBlobs(db, db.getDefaultColumnFamily(), freeBytes, background, () -> false);
 
             assertEquals(0, db.getLongProperty("rocksdb.live-blob-file-garbage-size"));
             for (byte i = 0; i < FILES; i++) {

@@ -303,7 +303,7 @@ final class V3Applier {
         }
         reclaiming = true;
         var _ = defragmenter
-                .run(Backend::reclaimMostSpace)
+                .runInBackground()
                 .thenAccept(size -> jobs.add(() -> {
                     reclaiming = false;
                     if (size instanceof Result.Ok<Long>) {

@@ -49,6 +49,11 @@ final class V3Defragmenter {
         return size;
     }
 
+    /// A slow pass, which gives way to the next request: scripts run `defrag` right after a compaction.
+    CompletableFuture<Result<Long>> runInBackground() {
+        return run(backend -> backend.reclaimMostSpace(() -> waiting.size() > 1));
+    }
+
     void close() {
         synchronized (this) {
             closed = true;
