@@ -111,7 +111,7 @@ sysext() {
         ln -s "../lib/muster/bin/$program" "$usr/bin/"
     done
     for unit in discovery-server.service discovery-server.socket etcd.service etcd2.service fleet.service fleet.socket \
-        muster-accounts.service; do
+        muster-accounts.service muster-backup.service muster-backup.timer; do
         sed 's,/opt/muster,/usr/lib/muster,g' "$image/systemd/$unit" >"$units/$unit"
     done
     # no installation script creates the socket's owner, and a socket cannot be ordered after muster-accounts.service

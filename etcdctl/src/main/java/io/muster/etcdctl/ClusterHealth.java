@@ -102,7 +102,13 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
         try {
             HttpResponse reply = cluster.askOne(Endpoint.parse(url), HttpRequest.get("/health"));
             HealthJson.divergence(reply.body()).ifPresent(divergences::add);
-            return Optional.of(HealthJson.read(reply.body()));
+            boolean healthy = HealthJson.read(reply.body());
+            // On standard error, because scripts parse the other lines.
+            HealthJson.reason(reply.body())
+                    .filter(_ -> !healthy)
+                    .ifPresent(reason -> terminal.printError("member " + member.hexId() + ": "
+                            + reason.replaceAll("\\p{Cc}", " ") + "; see etcdctl doctor"));
+            return Optional.of(healthy);
         } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
             terminal.printLine("failed to check the health of member %s on %s: Get %s/health: %s"
                     .formatted(member.hexId(), url, url, e.getMessage()));

@@ -2,6 +2,8 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.keyspace.server.log.Scratch;
+import io.muster.keyspace.server.log.StoppedDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.BoltSnapshot;
@@ -14,16 +16,28 @@ import io.muster.keyspace.wire.V3Dump;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /// The commands on data directories of members. The members need not run.
 final class DataDirCommands {
     private final Terminal terminal;
+    private final boolean replace;
 
     DataDirCommands(Terminal terminal) {
+        this(terminal, false);
+    }
+
+    /// @param replace whether a target directory may hold a stopped member
+    DataDirCommands(Terminal terminal, boolean replace) {
+        this.replace = replace;
         this.terminal = terminal;
-        // Messages about reading the log are meant for the server's users.
+        silenceServerLog();
+    }
+
+    /// Messages about reading the log are meant for the server's users.
+    static void silenceServerLog() {
         System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "error");
     }
 
@@ -94,7 +108,11 @@ final class DataDirCommands {
             throws CommandFailure {
         try {
             // Before the conversion, which may take minutes.
-            NewCluster.requireUnused(to.data(), to.wal());
+            if (replace) {
+                StoppedDir.of(to.data()).close();
+            } else {
+                NewCluster.requireUnused(to.data(), to.wal());
+            }
             var _ = RestoredIndex.bump(v2, bump.orElse(0));
             if (file.isOnlyV2()) {
                 begin(cluster, to, v2, null, bump);
@@ -115,7 +133,17 @@ final class DataDirCommands {
     private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump)
             throws IOException {
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
-        cluster.begin(to.data(), to.wal(), bumped, v3 == null ? null : v3.bumpedBy(bump.orElse(0)));
+        V3Dump store = v3 == null ? null : v3.bumpedBy(bump.orElse(0));
+        if (replace) {
+            try (StoppedDir stopped = StoppedDir.of(to.data());
+                    Scratch made = Scratch.in(to.data())) {
+                cluster.begin(made.directory(), null, bumped, store);
+                stopped.replace(made.directory(), to.wal(), Instant.now())
+                        .forEach(backup -> terminal.printLine("The previous data is in " + backup));
+            }
+        } else {
+            cluster.begin(to.data(), to.wal(), bumped, store);
+        }
         terminal.printLine(to.data() + " holds the keyspace as of index " + Long.toUnsignedString(image.index())
                 + (v3 == null ? "" : " and " + v3.keys() + " v3 keys as of revision " + v3.revision())
                 + " for member " + cluster.self().hexId() + " ("

@@ -34,8 +34,19 @@ public final class Etcdctl {
     private static final Set<String> SELF_CHECKING = Set.of("member", "user", "role", "auth");
 
     // No script written for 2.3.8 depends on how these fail. Its `import` took no export file.
-    private static final Set<String> ADDED =
-            Set.of("lock", "elect", "register", "queue", "export", "import", "follow", "snapshot", "endpoint");
+    private static final Set<String> ADDED = Set.of(
+            "lock",
+            "elect",
+            "register",
+            "queue",
+            "export",
+            "import",
+            "follow",
+            "snapshot",
+            "endpoint",
+            "doctor",
+            "recover",
+            "readdress");
 
     // The commands of etcdctl 3 that neither API has here.
     private static final Set<String> UNSUPPORTED = Set.of("check", "make-mirror");

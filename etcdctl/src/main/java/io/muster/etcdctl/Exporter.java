@@ -56,7 +56,7 @@ record Exporter(Cluster cluster, Terminal terminal) {
             response =
                     cluster.ask(HttpRequest.of(V2Request.of(new Read(key, true, true, Read.Consistency.LINEARIZABLE))));
         } catch (ClusterUnavailable e) {
-            throw e.asError(ExitCode.SERVER_ERROR);
+            throw SnapshotCommands.unavailable(e, ExitCode.SERVER_ERROR);
         }
         Node node =
                 KeysResponse.of(KeysResponse.read(response), response).event().node();

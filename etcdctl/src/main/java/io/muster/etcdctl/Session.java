@@ -118,6 +118,10 @@ final class Session {
         return new AccessControl(new AdminClient(cluster), terminal);
     }
 
+    ExitCode doctor() throws CommandFailure, InterruptedException {
+        return new DoctorCommand(cluster, terminal).run(options.output());
+    }
+
     ClusterHealth health() {
         return new ClusterHealth(cluster, terminal);
     }

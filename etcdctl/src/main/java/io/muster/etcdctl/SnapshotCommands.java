@@ -41,6 +41,9 @@ final class SnapshotCommands {
     static final FileAttribute<?> FOR_OWNER_ALONE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
+    static final String WITHOUT_QUORUM =
+            "without a quorum, copy a member's data with: etcdctl backup --data-dir DIR --backup-dir NEW-DIR";
+
     private SnapshotCommands() {}
 
     /// The current content of a member's v2 store.
@@ -60,7 +63,7 @@ final class SnapshotCommands {
         try {
             reply = cluster.download("/v2/snapshot" + query, target);
         } catch (ClusterUnavailable e) {
-            throw e.asError(ExitCode.BAD_ARGUMENTS);
+            throw unavailable(e, ExitCode.BAD_ARGUMENTS);
         }
         if (reply.status() == 404) {
             throw fault(cluster.list(",")
@@ -69,6 +72,11 @@ final class SnapshotCommands {
         if (reply.status() != 200) {
             throw fault(MessageJson.read(reply.body()).orElse("unexpected HTTP status " + reply.status()));
         }
+    }
+
+    /// The failure of a copy that needs a quorum.
+    static CommandFailure unavailable(ClusterUnavailable cause, ExitCode code) {
+        return new CommandFailure(code, cause.asError(code).lines() + WITHOUT_QUORUM);
     }
 
     /// The source of a snapshot.
@@ -163,15 +171,15 @@ final class SnapshotCommands {
         return ExitCode.OK;
     }
 
-    /// The options of `snapshot restore` that concern the file.
+    /// The options of `snapshot restore`.
     ///
     /// @param bump the value of `--bump-revision`
-    record RestoreOptions(OptionalLong bump, boolean markCompacted, boolean skipHashCheck) {}
+    record RestoreOptions(OptionalLong bump, boolean markCompacted, boolean skipHashCheck, boolean replace) {}
 
     static ExitCode restore(
             String name, NewCluster cluster, DataDirCommands.DataDirPaths to, RestoreOptions options, Terminal terminal)
             throws CommandFailure {
-        DataDirCommands directories = new DataDirCommands(terminal);
+        DataDirCommands directories = new DataDirCommands(terminal, options.replace());
         SnapshotInput input = input(name, options.skipHashCheck() ? Checksum.SKIPPED : Checksum.REQUIRED, terminal);
         // The v3 store is copied from the open file.
         SnapshotInput.Reader<ExitCode> restore = new SnapshotInput.Reader<>() {

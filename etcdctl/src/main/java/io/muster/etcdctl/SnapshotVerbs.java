@@ -40,6 +40,8 @@ final class SnapshotVerbs {
             .withDefault("");
     private static final Flag MARK_COMPACTED =
             Flag.toggle("mark-compacted", "watches from earlier revisions and indexes fail; implied by any increase");
+    private static final Flag REPLACE =
+            Flag.toggle("replace", "replace a stopped member's data, which is kept in DATA-DIR/backup-TIME");
     private static final Flag MAP_SIZE = Flag.number("initial-memory-map-size", "ignored; accepted for compatibility");
     // A member counts the pages of a large store before it sends the first.
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -82,6 +84,7 @@ final class SnapshotVerbs {
                                 SKIP_HASH,
                                 BUMP,
                                 MARK_COMPACTED,
+                                REPLACE,
                                 MAP_SIZE),
                         run -> restore(run.line(), file(run, "restore"), terminal))
                 .printingText();
@@ -113,6 +116,10 @@ final class SnapshotVerbs {
                 part.getBlob().writeTo(file);
             }
         } catch (CallFailure e) {
+            if (!e.lacksV3() && (e.code() == Code.UNAVAILABLE || e.code() == Code.DEADLINE_EXCEEDED)) {
+                throw new CommandFailure(
+                        e.asFailure().code(), e.asFailure().lines() + "\n" + SnapshotCommands.WITHOUT_QUORUM);
+            }
             // A proxy, an earlier release, or a member whose v3 API is closed.
             if (!e.lacksV3() && e.code() != Code.FAILED_PRECONDITION) {
                 throw e.asFailure();
@@ -138,7 +145,8 @@ final class SnapshotVerbs {
                 file,
                 cluster,
                 DataDirCommands.DataDirPaths.of(dataDir, line.text(WAL_DIR)),
-                new SnapshotCommands.RestoreOptions(bump, line.isSet(MARK_COMPACTED), line.isSet(SKIP_HASH)),
+                new SnapshotCommands.RestoreOptions(
+                        bump, line.isSet(MARK_COMPACTED), line.isSet(SKIP_HASH), line.isSet(REPLACE)),
                 terminal);
     }
 }

@@ -22,6 +22,7 @@ sealed interface Subcommand
                 HoldVerbs.Leader,
                 QueueVerbs.Pop,
                 QueueVerbs.Push,
+                RecoveryVerbs.Unsynced,
                 RegisterVerb,
                 Subcommand.AddMember,
                 Subcommand.BackUp,

@@ -1,6 +1,7 @@
 package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.line.Flag;
 import io.muster.etcdctl.v3.StandardCommands;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
@@ -25,6 +26,12 @@ final class V3Verbs {
         List<V3Command> commands = new ArrayList<>(StandardCommands.all());
         commands.add(SnapshotVerbs.group(terminal));
         commands.add(MigrateVerb.command());
+        commands.add(doctor(terminal));
+        commands.add(offline(RecoveryVerbs.RECOVER, run -> {
+            run.expect(0, 0, "recover takes no arguments");
+            return new RecoveryCommands(run.line(), terminal).recover();
+        }));
+        commands.add(offline(RecoveryVerbs.READDRESS, run -> new RecoveryCommands(run.line(), terminal).readdress()));
         commands.add(V3Command.leaf(
                         "completion",
                         "print a shell completion script for commands, options and keys",
@@ -37,5 +44,20 @@ final class V3Verbs {
                         })
                 .printingText());
         return commands;
+    }
+
+    private static V3Command offline(Verb.Leaf verb, V3Command.Action action) {
+        return V3Command.leaf(verb.name(), verb.summary(), verb.usage(), verb.flags(), action)
+                .printingText();
+    }
+
+    private static V3Command doctor(Terminal terminal) {
+        Flag output = Flag.text("output", "the same as --write-out").withLetter("o");
+        return V3Command.leaf("doctor", RecoveryVerbs.DOCTOR.summary(), "", List.of(output), run -> {
+                    run.expect(0, 0, "doctor takes no arguments");
+                    return new DoctorCommand(run.options().cluster(run.options().endpoints(), null), terminal)
+                            .run(run.line().text(run.line().isGiven(output) ? output : V3Options.WRITE_OUT));
+                })
+                .printingText();
     }
 }

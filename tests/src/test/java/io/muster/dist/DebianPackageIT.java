@@ -125,6 +125,12 @@ class DebianPackageIT extends OnSystemdMachines {
         assertEquals("enabled enabled enabled", machine.shell(units));
         String before = machine.shell(pid);
 
+        assertEquals("disabled", machine.shell("systemctl is-enabled muster-backup.timer || true"));
+        etcdctl("set /saved 1", "1");
+        machine.shell(
+                "echo ETCDCTL_DIAL_TIMEOUT=60s >/etc/default/muster-backup && systemctl start muster-backup.timer muster-backup.service");
+        assertEquals("etcd 600", machine.shell("stat -c '%U %a' /var/lib/muster-backup/muster-*.db | sort -u"));
+
         machine.shell("systemctl mask muster-boot.service && systemctl disable muster-report.service");
         // older packages took no such notes
         machine.shell("rm /var/lib/systemd/deb-systemd-helper-enabled/muster-*.dsh-also");

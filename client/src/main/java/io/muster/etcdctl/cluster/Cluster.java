@@ -52,6 +52,21 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         this.failover = new Failover<>(endpoints, 0, this);
     }
 
+    /// The same client with timeouts of at least this length.
+    public Cluster waitingAtLeast(Duration time) {
+        return new Cluster(
+                endpoints(),
+                timeout.compareTo(time) > 0 ? timeout : time,
+                tls,
+                totalTimeout.compareTo(time) > 0 ? totalTimeout : time,
+                credentials,
+                trace);
+    }
+
+    public List<Endpoint> endpoints() {
+        return failover.endpoints();
+    }
+
     /// The endpoints, as given or learned.
     public String list(String separator) {
         StringJoiner urls = new StringJoiner(separator);

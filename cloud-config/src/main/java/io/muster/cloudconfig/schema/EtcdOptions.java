@@ -117,7 +117,12 @@ final class EtcdOptions {
                 whole("snapshot_count", "committed entries that trigger a snapshot"),
                 flag("strict_reconfig_check", "rejects reconfigurations that would lose quorum"),
                 text("trusted_ca_file", "CA bundle that verifies client certificates"),
-                text("wal_dir", "dedicated WAL directory; defaults to one in data_dir"));
+                text("wal_dir", "dedicated WAL directory; defaults to one in data_dir"),
+                // Only Muster has these.
+                text("join", "without data, joins the cluster at these client URLs, or auto"),
+                text("join_cacert", "CA bundle that verifies the cluster; defaults to trusted_ca_file"),
+                text("join_cert", "TLS client certificate for join; defaults to cert_file"),
+                text("join_key", "private key of join_cert"));
     }
 
     private static SchemaKey etcd2Only(SchemaKey key) {

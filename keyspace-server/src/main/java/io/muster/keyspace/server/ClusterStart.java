@@ -10,11 +10,15 @@ import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.bootstrap.RunningCluster;
 import io.muster.keyspace.server.bootstrap.SrvCluster;
 import io.muster.keyspace.server.bootstrap.StartRole;
+import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
+import io.muster.keyspace.server.join.AutoJoin;
+import io.muster.keyspace.server.join.Joiner;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.DirectoryChecksums;
 import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.PendingAddresses;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.raft.VersionGuard;
@@ -32,6 +36,9 @@ import org.slf4j.LoggerFactory;
 final class ClusterStart {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStart.class);
 
+    private static final String REJOIN =
+            "; mount its disk or, if the data is lost, start it with --join=auto (ETCD_JOIN=auto)";
+
     private ClusterStart() {}
 
     /// Returns once the role is known, which may take until the other founders have registered.
@@ -40,12 +47,15 @@ final class ClusterStart {
     /// @throws StartFailure when the data is another member's, or the members or the service reject this one
     static StartRole find(ServerConfig config, ClientTls tls) throws StartFailure, InterruptedException {
         Optional<MemberIdentity> present;
+        PendingAddresses pending;
         try {
-            present = DataDir.inspect(config.dataDir());
+            pending = PendingAddresses.read(config.dataDir());
+            present = DataDir.inspect(config.dataDir()).map(pending::applyTo);
         } catch (UnusableDataDir e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
         if (present.isPresent()) {
+            ResumedMember.requireNewAddress(config, present.get(), pending);
             if (config.forceNewCluster()) {
                 NewHistoryCheck.ofForcedStart(present.get(), ForcedStartMark.isSet(config.dataDir()), tls);
             } else if (DirectoryChecksums.isUnused(config.dataDir())) {
@@ -53,7 +63,37 @@ final class ClusterStart {
             }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }
+        if (config.join().isPresent()) {
+            JoinSettings settings = config.join().get();
+            Optional<List<String>> endpoints =
+                    settings.isAuto() ? runningCluster(config, tls) : Optional.of(settings.endpoints());
+            if (endpoints.isPresent()) {
+                return new StartRole.Member(Joiner.join(config, settings, endpoints.get(), tls));
+            }
+        }
         return config.joining() ? new StartRole.Member(joined(config, tls)) : founded(config, tls);
+    }
+
+    private static Optional<List<String>> runningCluster(ServerConfig config, ClientTls tls)
+            throws StartFailure, InterruptedException {
+        Optional<InitialCluster> initial =
+                switch (config.source()) {
+                    case ClusterSource.Listed listed -> Optional.of(listed.cluster());
+                    case ClusterSource.DnsRecords recorded -> Optional.of(lookUp(config, recorded));
+                    case ClusterSource.Token token -> TokenDiscovery.peek(config, token);
+                    case ClusterSource.Discovery discovered -> {
+                        try (WebClient http = BootstrapHttp.open(Optional.ofNullable(discovered.proxy()))) {
+                            yield DiscoveryJoin.peek(
+                                    http, Thread::sleep, LOG::info, discovered.url(), config.member(0));
+                        } catch (IllegalArgumentException e) {
+                            throw new StartFailure(String.valueOf(e.getMessage()), e);
+                        }
+                    }
+                    case ClusterSource.Alone _, ClusterSource.V04Peers _ ->
+                        throw new StartFailure(
+                                "cannot join: --join=auto needs --initial-cluster or the discovery of etcd 2 or 3; set one, or name client URLs in --join");
+                };
+        return initial.isEmpty() ? Optional.empty() : AutoJoin.find(config, initial.get(), tls);
     }
 
     private static StartRole founded(ServerConfig config, ClientTls tls) throws StartFailure, InterruptedException {
@@ -124,7 +164,7 @@ final class ClusterStart {
         // The member's log and vote are lost with its data, and the other members rely on both.
         if (running.member(self.id()).filter(known -> !known.name().isEmpty()).isPresent()) {
             throw new StartFailure("member " + self.hexId() + " has already been started, and its data is not in "
-                    + config.dataDir() + "; remove it from the cluster and add it again");
+                    + config.dataDir() + REJOIN);
         }
         return new Membership(running.clusterId(), config.member(self.id()), members, running.founders());
     }
@@ -133,13 +173,20 @@ final class ClusterStart {
     private static void refuseIfBootstrapped(ServerConfig config, InitialCluster founders, ClientTls tls)
             throws StartFailure, InterruptedException {
         long self = founders.named(config.name()).orElseThrow().id();
-        boolean bootstrapped = ask(founders, config.name(), tls, false)
-                .flatMap(running -> running.member(self))
+        Optional<RunningCluster> found = ask(founders, config.name(), tls, false);
+        if (found.filter(running -> running.clusterId() == founders.clusterId()
+                        && running.member(self).isEmpty())
+                .isPresent()) {
+            throw new StartFailure("member " + Long.toHexString(self)
+                    + " has been removed from the running cluster, and " + config.dataDir() + " has no data" + REJOIN
+                    + ", or with the settings that etcdctl member add printed");
+        }
+        boolean bootstrapped = found.flatMap(running -> running.member(self))
                 .filter(known -> !known.clientUrls().isEmpty())
                 .isPresent();
         if (bootstrapped) {
             throw new StartFailure("member " + Long.toHexString(self) + " has already been bootstrapped, and its data"
-                    + " is not in " + config.dataDir() + "; remove it from the cluster and add it again");
+                    + " is not in " + config.dataDir() + REJOIN);
         }
     }
 

@@ -14,6 +14,7 @@ import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerUrl;
 import io.muster.keyspace.server.crypto.NativeProvider;
+import io.muster.keyspace.server.log.StoppedDir;
 import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
@@ -31,14 +32,17 @@ import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberSettings;
 import io.muster.keyspace.server.raft.WrittenState;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
+import io.muster.keyspace.server.tls.CertificateMeters;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.keyspace.server.v3.V3Runtime;
+import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.server.v3.port.V3Port;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.security.Security;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +84,9 @@ public final class KeyspaceServer implements RunningServer {
 
     /// Runs a server until SIGTERM or SIGINT, with the flags and variables of etcd 2.3.
     public static void main(String[] args) {
+        // The JDK would dial a peer's old address for 30 s after its name has got a new one.
+        System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "1");
+        Security.setProperty("networkaddress.cache.negative.ttl", "1");
         ProcessName.take();
         LeveledLogs.install();
         StopSignal.runAndExit(() -> run(List.of(args)));
@@ -109,7 +116,10 @@ public final class KeyspaceServer implements RunningServer {
         if (config.dialect() == Dialect.V0_4) {
             MachineRemoval.begin(member);
         }
-        V3Runtime v3 = new V3Runtime(member, config.v3(), V3Guard.policy(config, origin, member), meters);
+        V3Policy policy = V3Guard.policy(config, origin, member);
+        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, meters);
+        member.report(new VitalsSource(config, member, tls, policy));
+        new CertificateMeters(tls::expiries).bindTo(meters);
         ClientApi api;
         try {
             api = ClientApi.start(
@@ -118,6 +128,7 @@ public final class KeyspaceServer implements RunningServer {
                     origin,
                     config.clients(),
                     new V3Port.Source(config.v3(), v3::dispatcher),
+                    () -> config.v3().enabled() && policy.refusal().get().isEmpty(),
                     OffsetClock.ofProcess(),
                     meters);
         } catch (RuntimeException e) {
@@ -175,7 +186,21 @@ public final class KeyspaceServer implements RunningServer {
         api.close();
         v3.close();
         member.close();
+        if (member.gone().isDone() && member.status().index() == 0) {
+            discardIfEmpty();
+        }
         closed.countDown();
+    }
+
+    // A removed identity would make every later start fail, whatever its flags.
+    private void discardIfEmpty() {
+        try {
+            if (StoppedDir.discardIfEmpty(config.dataDir(), config.data().walDir())) {
+                log().info("the member never had data, so its identity was deleted; start it again with --join");
+            }
+        } catch (IOException | UnusableDataDir e) {
+            log().warn("cannot clear {}: {}", config.dataDir(), Reason.of(e));
+        }
     }
 
     // Long enough to send the response to the client that requested the removal.

@@ -60,7 +60,7 @@ final class NewHistoryCheck {
                 .toList();
         if (!without.isEmpty()) {
             throw new StartFailure(refused + " already runs without this member, on " + describe(without)
-                    + ". To join it, remove the flag, run etcdctl member add and start with an empty data directory."
+                    + ". To join it, remove the flag, and start with --join and an empty data directory."
                     + " To replace its data with this member's, stop it first");
         }
         if (!running.isEmpty() && haveQuorum(identity, running)) {
@@ -128,7 +128,7 @@ final class NewHistoryCheck {
             throws InterruptedException {
         return RunningCluster.askTwice(http, member.peerUrls(), log)
                 .filter(cluster -> cluster.clusterId() == clusterId)
-                .filter(cluster -> cluster.members().stream().anyMatch(NewHistoryCheck::hasStarted))
+                .filter(RunningCluster::hasStarted)
                 .map(cluster -> new Peer(member.id(), member.peerUrls(), cluster));
     }
 

@@ -6,6 +6,7 @@ import io.muster.keyspace.server.bootstrap.MemberIds;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.PendingAddresses;
 import io.muster.keyspace.server.process.StartFailure;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -44,6 +45,19 @@ final class ResumedMember {
                 identity.clusterId(), config.member(identity.memberId()), identity.members(), identity.founders());
     }
 
+    /// Keeps the member from publishing a new peer URL that its configuration contradicts.
+    static void requireNewAddress(ServerConfig config, MemberIdentity identity, PendingAddresses pending)
+            throws StartFailure {
+        Optional<List<String>> urls = pending.of(identity.memberId());
+        if (urls.isPresent()
+                && config.addresses().namesPeers()
+                && !Set.copyOf(urls.get()).equals(Set.copyOf(config.peerUrls()))) {
+            throw new StartFailure("etcdctl readdress gave this member the peer URL " + String.join(",", urls.get())
+                    + ", but --initial-advertise-peer-urls is " + String.join(",", config.peerUrls())
+                    + "; correct the flag, or run etcdctl readdress again");
+        }
+    }
+
     /// Fails as [#of] does.
     static void check(ServerConfig config, MemberIdentity identity) throws StartFailure {
         if (!config.forceNewCluster()) {
@@ -67,7 +81,7 @@ final class ResumedMember {
                 throw new StartFailure("data directory " + config.dataDir() + " belongs to member "
                         + Long.toHexString(identity.memberId()) + ", but "
                         + String.join(",", config.peerUrls()) + " is the address of member " + other.hexId()
-                        + "; choose that member's --data-dir, or remove it from the cluster and add it again");
+                        + "; choose that member's --data-dir, or run etcdctl readdress if the addresses have changed");
             }
         }
     }
@@ -121,7 +135,8 @@ final class ResumedMember {
         String id = Long.toHexString(identity.memberId());
         return String.join(", ", ignored) + " ignored, because " + config.dataDir() + " holds member " + id
                 + " of cluster " + Long.toHexString(identity.clusterId()) + " at " + String.join(",", addresses)
-                + "; etcdctl member update " + id + " URL moves it, another --data-dir starts another member";
+                + "; etcdctl member update " + id
+                + " URL moves it (without a quorum: etcdctl readdress), another --data-dir starts another member";
     }
 
     private boolean isSelf(MemberInfo member) {

@@ -10,6 +10,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.tls.UnusableTls;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,11 +30,17 @@ final class TokenDiscovery {
         return run(config, source, TokenJoin::lookOn);
     }
 
-    private interface Way {
-        JoinResult take(TokenJoin join) throws InterruptedException;
+    /// The founders, if all have registered.
+    static Optional<InitialCluster> peek(ServerConfig config, ClusterSource.Token source)
+            throws StartFailure, InterruptedException {
+        return run(config, source, TokenJoin::peek);
     }
 
-    private static JoinResult run(ServerConfig config, ClusterSource.Token source, Way way)
+    private interface Way<T> {
+        T take(TokenJoin join) throws InterruptedException;
+    }
+
+    private static <T> T run(ServerConfig config, ClusterSource.Token source, Way<T> way)
             throws StartFailure, InterruptedException {
         Logger log = LoggerFactory.getLogger(TokenJoin.class);
         DiscoveryEtcd etcd = source.etcd();

@@ -33,4 +33,9 @@ public final class HealthJson {
     public static Optional<String> divergence(byte[] body) {
         return Json.stringMember("health", body, "divergence").filter(text -> !text.isEmpty());
     }
+
+    /// The member's reason for its health; empty when it gives none.
+    public static Optional<String> reason(byte[] body) {
+        return Json.stringMember("health", body, "reason").filter(text -> !text.isEmpty());
+    }
 }

@@ -161,11 +161,16 @@ final class ChaosMember implements AutoCloseable {
         startEmpty(founders, false);
     }
 
-    private void startEmpty(String members, boolean joining) {
+    /// Starts it without data, with the flags of its first start and `--join`.
+    void rejoin(String target) {
+        startEmpty(founders, false, "--join=" + target);
+    }
+
+    private void startEmpty(String members, boolean joining, String... flags) {
         Directories.delete(volume.dataDir());
         initialCluster = members;
         joined = joining;
-        start();
+        start(flags);
     }
 
     /// Starts the member, new or with its data.

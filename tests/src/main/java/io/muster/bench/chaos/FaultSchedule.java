@@ -84,6 +84,7 @@ final class FaultSchedule {
                 new ClockFault.ClockHours(hours()),
                 new ClockFault.WrongBoot(random.nextBoolean() ? hours() : hours().negated()),
                 new MembershipFault.MemberReplace(pick()),
+                new MembershipFault.Rejoin(pick()),
                 new MembershipFault.NewcomerKilled(pick(), 2 + random.nextInt(3)),
                 new MembershipFault.ReplaceInTrouble(pick()),
                 new MembershipFault.SlowTransfer(pick()),
@@ -94,6 +95,7 @@ final class FaultSchedule {
                 new HistoryFault.RestoreAll(pick(), random.nextBoolean() && rounds > 1),
                 new HistoryFault.RestoreDifferent(pick(), random.nextBoolean()),
                 new HistoryFault.ForcedStart(pick()),
+                new HistoryFault.Recover(pick()),
                 new HistoryFault.EmptiedMajority(pick()),
                 several(),
                 everything()));

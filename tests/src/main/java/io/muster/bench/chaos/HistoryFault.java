@@ -95,6 +95,31 @@ sealed interface HistoryFault extends Fault {
         }
     }
 
+    /// All members but one are lost. After `etcdctl recover`, they all start with `--join` at once.
+    record Recover(int pick) implements HistoryFault {
+        @Override
+        public String name() {
+            return "recover";
+        }
+
+        @Override
+        public boolean strike(ChaosCluster cluster) {
+            ChaosMember survivor = cluster.member(pick);
+            Inheritance state = loseQuorum(cluster, survivor);
+            Operator operator = new Operator(cluster);
+            operator.recover(survivor);
+            survivor.start();
+            cluster.continueHistory(state);
+            operator.join(cluster.others(survivor), survivor.client().base());
+            return true;
+        }
+
+        @Override
+        public int silentIndices(int members) {
+            return silentIndicesOfRecovery(members);
+        }
+    }
+
     /// All members but one lose their disks, boot first, and bootstrap an empty cluster. The survivor stops, or
     /// has no quorum if it knows them under other IDs. The cluster is recovered from its data.
     record EmptiedMajority(int pick) implements HistoryFault {

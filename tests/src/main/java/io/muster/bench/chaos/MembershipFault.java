@@ -1,6 +1,7 @@
 package io.muster.bench.chaos;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /// The faults of membership: a member is removed and stops by itself, and a new one with an empty disk replaces
@@ -42,6 +43,28 @@ sealed interface MembershipFault extends Fault {
             }
             member.awaitHealthy(ChaosCluster.RECOVERY_LIMIT);
             return true;
+        }
+    }
+
+    /// A member is killed and loses its disk. It replaces itself with `--join auto`.
+    record Rejoin(int pick) implements MembershipFault {
+        @Override
+        public String name() {
+            return "rejoin";
+        }
+
+        @Override
+        public boolean lasts() {
+            return false;
+        }
+
+        @Override
+        public boolean strike(ChaosCluster cluster) {
+            ChaosMember member = cluster.member(pick);
+            String id = member.id();
+            member.running().kill();
+            new Operator(cluster).join(List.of(member), "auto");
+            return !member.id().equals(id);
         }
     }
 

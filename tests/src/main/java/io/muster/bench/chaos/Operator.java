@@ -6,15 +6,21 @@ import io.muster.bench.Image;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// The procedures of the manual, carried out with the distribution's `etcdctl`. Each throws
 /// [IllegalStateException] when the cluster does not behave as the manual says.
 record Operator(ChaosCluster cluster) {
     private static final String OTHER_HISTORY = "belongs to another history";
+    private static final Pattern ADDED = Pattern.compile("added to cluster \\w+ as member (\\w+)");
     private static final int WRITES_AFTER_BACKUP = 50;
 
     /// A snapshot file, and the period in which the cluster had its state.
@@ -129,6 +135,43 @@ record Operator(ChaosCluster cluster) {
         members.add(member);
         member.join(cluster.initialCluster(members));
         member.awaitHealthy(ChaosCluster.RECOVERY_LIMIT);
+    }
+
+    /// Starts stopped members with empty data directories and `--join`, and waits until they have caught up.
+    void join(List<ChaosMember> members, String target) {
+        members.forEach(member -> member.rejoin(target));
+        for (ChaosMember member : members) {
+            String id = Eventually.await(
+                    member.name() + " to be added",
+                    ChaosCluster.RECOVERY_LIMIT.multipliedBy(2),
+                    () -> {
+                        member.running().requireAlive();
+                        return ADDED.matcher(member.outputSinceStart())
+                                .results()
+                                .map(added -> added.group(1))
+                                .findFirst()
+                                .orElse("");
+                    },
+                    Operator::exists);
+            cluster.network().know(Map.of(Long.parseUnsignedLong(id, 16), member.number()));
+        }
+        for (ChaosMember member : members) {
+            member.awaitHealthy(ChaosCluster.RECOVERY_LIMIT);
+            member.awaitPublished();
+        }
+    }
+
+    /// Makes a stopped member a cluster of its own.
+    void recover(ChaosMember survivor) {
+        // Without network namespaces, a relay accepts connections at the peer URLs of lost members.
+        String lost = cluster.others(survivor).stream().map(this::peerUrl).collect(Collectors.joining(","));
+        Path dataDir = survivor.volume().dataDir();
+        etcdctl(2, "recover", "--data-dir", dataDir.toString(), "--assume-lost", lost, "--yes");
+        try (DirectoryStream<Path> backups = Files.newDirectoryStream(dataDir, "backup-*")) {
+            backups.forEach(Directories::delete);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     // Empty when the cluster has no member at that peer URL. A failed command may have had its effect.

@@ -10,7 +10,9 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -80,6 +82,29 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
                     .ifPresent(warnings::add);
         }
         return warnings;
+    }
+
+    /// When the certificate's chain, or the CA that issued it, expires.
+    ///
+    /// @param ca null unless the issuer is among the CAs
+    public record Validity(Instant certificate, @Nullable Instant ca) {}
+
+    /// Reads the files; empty without a certificate.
+    Optional<Validity> validity() throws UnusableTls {
+        if (certificate == null) {
+            return Optional.empty();
+        }
+        List<X509Certificate> chain = Pem.certificates(certificate);
+        List<Instant> issuers = new ArrayList<>();
+        for (Path file : authorities) {
+            Pem.certificates(file).stream()
+                    .filter(ca ->
+                            ca.getSubjectX500Principal().equals(chain.getLast().getIssuerX500Principal()))
+                    .forEach(ca -> issuers.add(ca.getNotAfter().toInstant()));
+        }
+        Instant end = Collections.min(
+                chain.stream().map(each -> each.getNotAfter().toInstant()).toList());
+        return Optional.of(new Validity(end, issuers.isEmpty() ? null : Collections.max(issuers)));
     }
 
     /// Why a side with the same CAs and this check would reject the certificate; empty if it would not.

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,7 @@ public final class ClientApi implements AutoCloseable {
     private final MonitoringApi monitoring;
     private final ClientSettings settings;
     private final V3Port v3;
+    private final BooleanSupplier servesV3;
     private final Javalin javalin;
     private @Nullable Console console;
     private @Nullable RouteHandler v3Console;
@@ -54,6 +56,7 @@ public final class ClientApi implements AutoCloseable {
             String origin,
             ClientSettings settings,
             V3Port.Source v3,
+            BooleanSupplier servesV3,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
@@ -71,6 +74,7 @@ public final class ClientApi implements AutoCloseable {
         this.probes = new ProbesApi(quorum);
         this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
+        this.servesV3 = servesV3;
         this.v3 = new V3Port(v3, usage, meters);
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
@@ -86,9 +90,10 @@ public final class ClientApi implements AutoCloseable {
             String origin,
             ClientSettings settings,
             V3Port.Source v3,
+            BooleanSupplier servesV3,
             InstantSource clock,
             PrometheusMeterRegistry meters) {
-        return start(sockets, member, origin, settings, v3, clock, meters, Passwords.COST);
+        return start(sockets, member, origin, settings, v3, servesV3, clock, meters, Passwords.COST);
     }
 
     /// @param passwordCost the bcrypt cost, which tests lower
@@ -98,10 +103,11 @@ public final class ClientApi implements AutoCloseable {
             String origin,
             ClientSettings settings,
             V3Port.Source v3,
+            BooleanSupplier servesV3,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
-        ClientApi api = new ClientApi(sockets, member, origin, settings, v3, clock, meters, passwordCost);
+        ClientApi api = new ClientApi(sockets, member, origin, settings, v3, servesV3, clock, meters, passwordCost);
         api.javalin.start();
         api.lookAtLeader();
         return api;
@@ -148,6 +154,8 @@ public final class ClientApi implements AutoCloseable {
             addConsoleTo(routes);
         }
         new MembersApi(member, dialect, clock).addTo(routes);
+        new JoinApi(member, () -> settings.v2() || servesV3.getAsBoolean()).addTo(routes);
+        new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);
         if (dialect.hasFirstPaths()) {

@@ -32,6 +32,7 @@ public record ClientSettings(
     // Listing what stays open keeps every new route closed.
     private static final List<String> NOT_V2 = List.of(
             "/health",
+            "/muster",
             "/version",
             "/metrics",
             "/livez",

@@ -47,8 +47,7 @@ final class StatusApi {
         }
     }
 
-    // The space and the quotes are etcd's, and only the unhealthy response ends with a newline. etcd gives no
-    // reasons.
+    // A healthy response without remarks has etcd's exact text.
     private void answerHealth(Context context, boolean agreed) {
         String hang = quorum.hang();
         Divergence divergence = member.divergence();
@@ -62,17 +61,23 @@ final class StatusApi {
         String diverged = divergence.trouble();
         String reason = !hang.isEmpty()
                 ? hang
-                : !alarm.isEmpty() ? "ALARM " + alarm : member.disk().trouble();
+                : !alarm.isEmpty()
+                        ? "ALARM " + alarm
+                        : !agreed && !refuses ? noQuorum() : member.disk().trouble();
         boolean healthy = agreed && hang.isEmpty() && alarm.isEmpty() && !refuses;
         if (!reason.isEmpty() || !diverged.isEmpty()) {
             // The first use of Context#json loads so many classes that a busy member misses etcdctl's timeout.
             context.status(healthy ? 200 : 503)
                     .contentType(Routes.JSON)
                     .result(HealthJson.write(healthy, reason, diverged));
-        } else if (healthy) {
-            Routes.text(context, 200, dialect.healthy());
         } else {
-            Routes.text(context, 503, "{\"health\": \"false\"}\n");
+            Routes.text(context, 200, dialect.healthy());
         }
+    }
+
+    private String noQuorum() {
+        String disk = member.disk().trouble();
+        return (quorum.hasLeader() ? "no quorum has confirmed a read in time" : "RAFT NO LEADER")
+                + (disk.isEmpty() ? "" : "; " + disk);
     }
 }

@@ -76,6 +76,23 @@ public final class DiscoveryJoin {
         return run(http, sleeper, notice, url, name, peerUrls, DiscoveryJoin::lookOn);
     }
 
+    /// The founders, without registering or waiting for them. Empty if some are missing, or if [#join] would report an
+    /// error.
+    public static Optional<InitialCluster> peek(
+            WebClient http, Sleeper sleeper, Consumer<String> notice, String url, MemberInfo self)
+            throws InterruptedException {
+        try {
+            var join = new DiscoveryJoin(
+                    new DiscoveryClient(http, PATIENCE), sleeper, notice, DiscoveryUrl.parse(url), self);
+            // Giving up on a silent service would pass for a first bootstrap.
+            join.encountered = true;
+            RegisteredPeers roster = join.list();
+            return roster.isComplete() ? Optional.of(join.cluster(roster)) : Optional.empty();
+        } catch (Stop | IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
     private interface Way {
         Joined take(DiscoveryJoin join) throws InterruptedException, Stop;
     }

@@ -24,7 +24,12 @@ import java.util.function.Consumer;
 /// @param founders the ids of the founders, with which the log starts; empty when the member is not a Muster
 ///     server
 /// @param version the cluster version
-public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long> founders, int version) {
+/// @param leaderId 0 when the member knows no leader, or is of an earlier release
+public record RunningCluster(
+        long clusterId, List<MemberInfo> members, List<Long> founders, int version, long leaderId) {
+    /// The header in which a Muster member sends the ID of its leader.
+    public static final String LEADER_HEADER = "X-Muster-Leader";
+
     /// The header in which a Muster member sends the founders.
     public static final String FOUNDERS_HEADER = "X-Muster-Founders";
 
@@ -98,8 +103,12 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
         return members.stream().filter(member -> member.id() == id).findFirst();
     }
 
-    private static RunningCluster ask(WebClient http, String url, Duration patience)
-            throws IOException, InterruptedException {
+    /// Whether any member has published its name. A member that has lost its disk knows of none.
+    public boolean hasStarted() {
+        return members.stream().anyMatch(member -> !member.name().isEmpty());
+    }
+
+    static RunningCluster ask(WebClient http, String url, Duration patience) throws IOException, InterruptedException {
         WebResponse<byte[]> answer =
                 http.send(WebRequest.get(URI.create(url + "/members")).within(patience));
         if (answer.status() != 200) {
@@ -114,7 +123,8 @@ public record RunningCluster(long clusterId, List<MemberInfo> members, List<Long
                 clusterId,
                 members,
                 founders == null ? List.of() : ids(founders),
-                version == null ? ClusterRecord.FIRST_VERSION : Integer.parseInt(version));
+                version == null ? ClusterRecord.FIRST_VERSION : Integer.parseInt(version),
+                Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(LEADER_HEADER), "0"), 16));
     }
 
     private static List<Long> ids(String text) {

@@ -88,6 +88,16 @@ public final class TokenJoin implements AutoCloseable {
         return run(() -> follow(list()));
     }
 
+    /// See [DiscoveryJoin#peek].
+    public Optional<InitialCluster> peek() throws InterruptedException {
+        try {
+            RegisteredPeers roster = list();
+            return roster.isComplete() ? Optional.of(cluster(roster)) : Optional.empty();
+        } catch (Stop _) {
+            return Optional.empty();
+        }
+    }
+
     @Override
     public void close() {
         client.close();

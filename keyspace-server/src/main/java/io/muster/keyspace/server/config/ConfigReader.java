@@ -42,7 +42,8 @@ final class ConfigReader {
                     + " each connected client.");
         }
         Optional<DataLocation> location = DataLocation.of(values, name, faults::add);
-        boolean founding = location.map(DataLocation::isEmpty).orElse(true);
+        boolean joinsByUrl = !List.of("", "auto").contains(values.text("join"));
+        boolean founding = !joinsByUrl && location.map(DataLocation::isEmpty).orElse(true);
         Optional<ClusterSource> source = new BootstrapFlags(
                         values, name, ServerUrl.texts(addresses.advertisePeers()), founding, faults::add)
                 .read();
@@ -57,6 +58,7 @@ final class ConfigReader {
                 .read(addresses.listenOutside(), mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
         long minFreeBytes = values.bytes("min-free-bytes");
         ProxySettings proxy = proxy();
+        Optional<JoinSettings> join = JoinSettings.read(values, tls.clients(), faults::add);
 
         refuseIfFaulty();
         return new ServerConfig(
@@ -64,6 +66,7 @@ final class ConfigReader {
                 addresses,
                 source.orElseThrow(),
                 values.text("initial-cluster-state").equals("existing"),
+                join,
                 values.isOn("force-new-cluster"),
                 values.isGiven("enable-v2") && values.isOn("enable-v2"),
                 values.isGiven("enable-v3") && values.isOn("enable-v3"),

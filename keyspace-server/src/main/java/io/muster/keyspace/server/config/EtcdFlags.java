@@ -118,6 +118,11 @@ public final class EtcdFlags {
                 obeyed("initial-cluster", TEXT, "", "initial members as name=peer-url,... (default: this member only)"),
                 obeyed("initial-cluster-state", new Kind.Choice(List.of("new", "existing")), "new", "new or existing"),
                 obeyed("initial-cluster-token", TEXT, "etcd-cluster", "unique cluster token used at bootstrap"),
+                obeyed("join", TEXT, "", "without data, join the cluster at these client URLs, or auto"),
+                obeyed("join-user", new Kind.Secret(), "", "user that may add members, as name:password"),
+                obeyed("join-cert", TEXT, "", "TLS client certificate for --join (default: --cert-file)"),
+                obeyed("join-key", TEXT, "", "private key for --join-cert"),
+                obeyed("join-cacert", TEXT, "", "CA bundle for --join (default: --trusted-ca-file)"),
                 obeyed(
                         "advertise-client-urls",
                         URLS,

@@ -12,6 +12,7 @@ import io.muster.keyspace.server.v3.call.V3Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /// The whole configuration of one server, without contradictions. Source: the configuration flags of etcd 2.3
 /// (`configuration.md`).
@@ -27,6 +28,7 @@ public record ServerConfig(
         ServerAddresses addresses,
         ClusterSource source,
         boolean joining,
+        Optional<JoinSettings> join,
         boolean forceNewCluster,
         boolean v2Requested,
         boolean v3Requested,
@@ -50,6 +52,7 @@ public record ServerConfig(
                 addresses,
                 source,
                 joining,
+                join,
                 forceNewCluster,
                 v2Requested,
                 v3Requested,

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.console;
 
 import io.muster.keyspace.server.raft.Divergence;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,12 +17,21 @@ record ClusterPart(
         String explanation,
         String clusterId,
         String lastChange,
-        List<MemberRow> members) {
+        List<MemberRow> members,
+        List<Problem> findings) {
     /// @param hasLeader whether the group has one
     /// @param lastChange the index of the keyspace
     static ClusterPart of(
-            List<MemberRow> members, boolean hasLeader, Divergence divergence, long clusterId, long lastChange) {
+            List<MemberRow> members,
+            boolean hasLeader,
+            Divergence divergence,
+            long clusterId,
+            long lastChange,
+            List<Problem> findings) {
         State state = divergence.equals(Divergence.NONE) ? availability(members, hasLeader) : diverged(divergence);
+        if (state.state().equals("complete") && findings.stream().anyMatch(Problem::error)) {
+            state = new State("waiting", "Degraded", "The cluster has a problem", "See the findings for details.");
+        }
         return new ClusterPart(
                 state.state(),
                 state.word(),
@@ -29,7 +39,8 @@ record ClusterPart(
                 state.explanation(),
                 Long.toHexString(clusterId),
                 String.format(Locale.ROOT, "%,d", lastChange),
-                members);
+                members,
+                findings);
     }
 
     private record State(String state, String word, String headline, String explanation) {}

@@ -1,37 +1,27 @@
 package io.muster.keyspace.server.console;
 
-import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.peer.MemberFigures;
-import io.muster.keyspace.server.raft.Divergence;
+import io.muster.keyspace.server.doctor.Examination;
+import io.muster.keyspace.server.doctor.Examiner;
 import io.muster.keyspace.server.raft.MemberView;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Asks all members how they are, at most once a second for all who look.
+/// The cluster's part of the members page.
 final class Overview {
-    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final MemberView member;
+    private final Examiner examiner;
     private volatile @Nullable ClusterPart last;
-    private long asked;
 
     Overview(MemberView member) {
         this.member = member;
+        this.examiner = new Examiner(member);
     }
 
     /// Waits for the answers, a few seconds at most.
-    synchronized ClusterPart now() {
-        if (last == null || System.nanoTime() - asked > FRESH_NANOS) {
-            last = ask();
-            asked = System.nanoTime();
-        }
-        return last;
+    ClusterPart now() {
+        ClusterPart part = show(examiner.examine());
+        last = part;
+        return part;
     }
 
     /// The result of the last call of [#now], without waiting.
@@ -40,31 +30,23 @@ final class Overview {
         return known == null ? now() : known;
     }
 
-    private ClusterPart ask() {
-        List<MemberInfo> members = member.members().stream()
-                .sorted(Comparator.comparing(MemberInfo::name))
-                .toList();
-        Map<Long, CompletableFuture<Optional<MemberFigures>>> answers = new LinkedHashMap<>();
-        members.stream().filter(this::answers).forEach(each -> answers.put(each.id(), member.figures(each)));
-        Map<Long, MemberFigures> figures = new LinkedHashMap<>();
-        answers.forEach((id, answer) -> answer.join().ifPresent(told -> figures.put(id, told)));
-        long latest =
-                figures.values().stream().mapToLong(MemberFigures::index).max().orElse(0);
+    private ClusterPart show(Examination cluster) {
+        long latest = cluster.members().stream()
+                .mapToLong(each -> each.figures() == null ? 0 : each.figures().index())
+                .max()
+                .orElse(0);
         long leader = member.status().leaderId();
-        Divergence divergence = member.divergence();
-        List<MemberRow> rows = members.stream()
-                .map(each -> MemberRow.of(each, each.id() == leader, answers(each), figures.get(each.id()), latest)
-                        .withTrouble(divergence.trouble(each.id())))
+        List<MemberRow> rows = cluster.members().stream()
+                .map(each -> MemberRow.of(
+                                each.info(), each.info().id() == leader, each.connected(), each.figures(), latest)
+                        .withTrouble(cluster.divergence().trouble(each.info().id())))
                 .toList();
         return ClusterPart.of(
                 rows,
                 leader != 0,
-                divergence,
+                cluster.divergence(),
                 member.clusterId(),
-                member.keyspace().index());
-    }
-
-    private boolean answers(MemberInfo each) {
-        return each.id() == member.id() || member.isConnected(each.id());
+                member.keyspace().index(),
+                cluster.findings());
     }
 }

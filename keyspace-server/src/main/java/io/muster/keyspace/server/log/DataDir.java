@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
 /// lock              locked by the process that uses it
 /// member/identity   the member that the data belongs to
 /// member/history    the history that the log belongs to
+/// member/addresses  new peer URLs that the log does not have yet
 /// member/checksums  of all files, until the first start from a restored backup
 /// member/condemned  the reason why no member may start from this directory
 /// member/lacking    present while the log lacks entries that the other members had
@@ -225,7 +226,7 @@ public final class DataDir implements MemberFiles {
 
     private static UnusableDataDir condemned(Path dataDir, String reason) {
         return new UnusableDataDir("data directory " + dataDir + " cannot be trusted: " + reason
-                + "; remove the member from the cluster, and add it again with an empty directory");
+                + "; move the directory away, and start the member with --join");
     }
 
     @Override
@@ -248,6 +249,16 @@ public final class DataDir implements MemberFiles {
     @Override
     public void saveHistory(History history) throws IOException {
         write(member, HISTORY, history.toText());
+    }
+
+    @Override
+    public PendingAddresses addresses() {
+        return PendingAddresses.readFile(member.resolve(PendingAddresses.FILE));
+    }
+
+    @Override
+    public void saveAddresses(PendingAddresses addresses) throws IOException {
+        addresses.save(member);
     }
 
     @Override

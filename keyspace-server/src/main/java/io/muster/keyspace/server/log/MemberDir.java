@@ -25,8 +25,8 @@ public final class MemberDir {
     private static final String NAME = "member";
     private static final String IDENTITY = "identity";
     private static final String MOVING = "identity.moving";
-    private static final List<String> CONTENTS =
-            List.of("wal", "snap", "checksums", "condemned", "lacking", "history", "wal-dir", "v3");
+    private static final List<String> CONTENTS = List.of(
+            "wal", "snap", "checksums", "condemned", "lacking", "history", "wal-dir", "v3", PendingAddresses.FILE);
 
     private MemberDir() {}
 

@@ -38,6 +38,10 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
 
     void saveHistory(History history) throws IOException;
 
+    PendingAddresses addresses();
+
+    void saveAddresses(PendingAddresses addresses) throws IOException;
+
     /// Whether the log is known to lack entries.
     boolean isLacking();
 

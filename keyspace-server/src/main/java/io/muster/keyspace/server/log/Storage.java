@@ -299,4 +299,12 @@ public final class Storage implements AutoCloseable {
         }
         files.close();
     }
+
+    public PendingAddresses addresses() {
+        return files.addresses();
+    }
+
+    public void saveAddresses(PendingAddresses addresses) throws IOException {
+        files.saveAddresses(addresses);
+    }
 }

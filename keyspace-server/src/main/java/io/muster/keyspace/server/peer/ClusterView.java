@@ -13,6 +13,15 @@ public interface ClusterView {
     /// All members, including this one.
     List<MemberInfo> members();
 
+    /// The URLs at which to dial a member; empty for an unknown one.
+    default List<String> peerUrls(long id) {
+        return members().stream()
+                .filter(member -> member.id() == id)
+                .findFirst()
+                .map(MemberInfo::peerUrls)
+                .orElse(List.of());
+    }
+
     /// The ids of the founders, including removed ones. A new member's log starts with them.
     List<Long> founders();
 

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.peer;
 
+import org.jspecify.annotations.Nullable;
+
 /// What a member tells people of itself.
 ///
 /// @param version the version of Muster
@@ -7,4 +9,11 @@ package io.muster.keyspace.server.peer;
 /// @param memoryBytes the memory of its process; 0 where the system does not tell
 /// @param freeBytes the space left for the log and the snapshots
 /// @param trouble what is wrong with it, and the remedy; empty when nothing is
-public record MemberFigures(String version, long index, long memoryBytes, long freeBytes, String trouble) {}
+/// @param vitals null from an earlier release, and while the member starts
+public record MemberFigures(
+        String version,
+        long index,
+        long memoryBytes,
+        long freeBytes,
+        String trouble,
+        @Nullable Vitals vitals) {}

@@ -25,7 +25,7 @@ public final class PeerFigures implements AutoCloseable {
 
     // Made with the first question, because the library costs each member 3 MB.
     private static final class Json {
-        static final ObjectMapper READER =
+        static final ObjectMapper MAPPER =
                 new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
 
@@ -35,6 +35,10 @@ public final class PeerFigures implements AutoCloseable {
     /// @param tls the TLS of connections to `https` addresses; null when there are none
     public PeerFigures(@Nullable ClientTls tls) {
         this.tls = tls;
+    }
+
+    static String write(MemberFigures figures) throws IOException {
+        return Json.MAPPER.writeValueAsString(figures);
     }
 
     /// Asks a member. Completes within a few seconds, empty when it does not answer or does not know the question.
@@ -58,7 +62,7 @@ public final class PeerFigures implements AutoCloseable {
                         WebRequest.get(URI.create(url + PeerHttp.FIGURES)).within(LIMIT);
                 WebResponse<byte[]> response = client().send(request, BYTES_MAX);
                 if (response.status() == 200) {
-                    return Optional.of(Json.READER.readValue(response.body(), MemberFigures.class));
+                    return Optional.of(Json.MAPPER.readValue(response.body(), MemberFigures.class));
                 }
             } catch (IOException | IllegalArgumentException e) {
                 LOG.debug("{} tells no figures: {}", url, e.toString());

@@ -55,11 +55,16 @@ final class PeerHttp extends EntryHandler {
         routes.add(open("/members"), exchange -> {
             exchange.response().getHeaders().put(RunningCluster.FOUNDERS_HEADER, http.founders());
             exchange.response().getHeaders().put(RunningCluster.VERSION_HEADER, http.cluster.version());
+            exchange.response()
+                    .getHeaders()
+                    .put(RunningCluster.LEADER_HEADER, Long.toHexString(http.cluster.leaderId()));
             http.send(exchange, PeerHttp::writeMembers);
         });
         routes.add(open("/version"), exchange -> http.send(exchange, (out, _) -> writeVersion(out)));
         routes.add(
-                open(FIGURES), exchange -> http.send(exchange, (out, _) -> writeFigures(out, http.cluster.figures())));
+                open(FIGURES),
+                exchange ->
+                        http.send(exchange, (out, _) -> out.writeRawValue(PeerFigures.write(http.cluster.figures()))));
         if (api != null) {
             api.addTo(routes);
         }
@@ -139,16 +144,6 @@ final class PeerHttp extends EntryHandler {
         out.writeStartObject();
         out.writeStringField("etcdserver", ProductVersion.ETCD_SERVER);
         out.writeStringField("etcdcluster", ProductVersion.ETCD_CLUSTER);
-        out.writeEndObject();
-    }
-
-    private static void writeFigures(JsonGenerator out, MemberFigures figures) throws IOException {
-        out.writeStartObject();
-        out.writeStringField("version", figures.version());
-        out.writeNumberField("index", figures.index());
-        out.writeNumberField("memoryBytes", figures.memoryBytes());
-        out.writeNumberField("freeBytes", figures.freeBytes());
-        out.writeStringField("trouble", figures.trouble());
         out.writeEndObject();
     }
 }

@@ -2,7 +2,6 @@ package io.muster.keyspace.server.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.membership.ClusterRecord;
-import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -239,10 +238,6 @@ public final class SocketLinks implements PeerLinks {
     }
 
     private List<String> knownUrls(long id) {
-        return settings.cluster().members().stream()
-                .filter(member -> member.id() == id)
-                .findFirst()
-                .map(MemberInfo::peerUrls)
-                .orElse(List.of());
+        return settings.cluster().peerUrls(id);
     }
 }

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.raft;
 
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.peer.MemberFigures;
+import io.muster.keyspace.server.peer.Vitals;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.process.ProductVersion;
 import java.time.Duration;
@@ -26,11 +27,16 @@ public record DiskReport(
     /// What a member with this disk tells people of itself.
     ///
     /// @param index the Raft index that it applied last
-    MemberFigures figures(long index) {
+    MemberFigures figures(long index, @Nullable Vitals vitals) {
         String remedy = refusal == null && !slow.isZero()
                 ? "; stop what else uses it, or move the log to a faster one with --wal-dir"
                 : "";
         return new MemberFigures(
-                ProductVersion.muster(), index, (long) ProcessMeters.residentBytes(), freeBytes, trouble() + remedy);
+                ProductVersion.muster(),
+                index,
+                (long) ProcessMeters.residentBytes(),
+                freeBytes,
+                trouble() + remedy,
+                vitals);
     }
 }

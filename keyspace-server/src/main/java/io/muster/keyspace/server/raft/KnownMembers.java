@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.log.MemberIdentity;
+import io.muster.keyspace.server.log.PendingAddresses;
 import io.muster.keyspace.server.peer.ClusterView;
 import io.muster.keyspace.server.peer.MemberFigures;
 import io.muster.keyspace.server.raft.engine.Group;
@@ -30,6 +31,7 @@ final class KnownMembers implements ClusterView {
     private final LongSupplier leaderId;
     private final Function<MemberChange, CompletableFuture<CommandOutcome>> change;
     private final Supplier<MemberFigures> figures;
+    private final Supplier<PendingAddresses> addresses;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     KnownMembers(
@@ -40,7 +42,9 @@ final class KnownMembers implements ClusterView {
             Keyspace keyspace,
             LongSupplier leaderId,
             Function<MemberChange, CompletableFuture<CommandOutcome>> change,
-            Supplier<MemberFigures> figures) {
+            Supplier<MemberFigures> figures,
+            Supplier<PendingAddresses> addresses) {
+        this.addresses = addresses;
         this.figures = figures;
         this.keyspace = keyspace;
         this.leaderId = leaderId;
@@ -62,6 +66,11 @@ final class KnownMembers implements ClusterView {
         }
         members.putAll(stored.present());
         return List.copyOf(members.values());
+    }
+
+    @Override
+    public List<String> peerUrls(long id) {
+        return addresses.get().of(id).orElseGet(() -> ClusterView.super.peerUrls(id));
     }
 
     /// The members at this member's first start. They have no names, because a member without a name counts

@@ -16,6 +16,7 @@ import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.MemberFigures;
+import io.muster.keyspace.server.peer.Vitals;
 import io.muster.keyspace.server.raft.engine.AppendStats;
 import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.server.raft.engine.RaftProgress;
@@ -198,7 +199,17 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.appends.stats();
     }
 
-    /// The ID of the history that this member's log belongs to; 0 while it has none.
+    @Override
+    public boolean wasRemoved(long id) {
+        return parts.store.members().removed().contains(id);
+    }
+
+    /// Adds what only the server knows to this member's figures. The source must not block.
+    public void report(Supplier<Vitals> vitals) {
+        parts.vitals = vitals;
+    }
+
+    @Override
     public long history() {
         HistoryClaim claim = parts.history.claim();
         return claim.holds() ? claim.history().id() : 0;

@@ -12,6 +12,7 @@ import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.peer.MemberFigures;
 import io.muster.keyspace.server.peer.PeerFigures;
 import io.muster.keyspace.server.peer.PeerSettings;
+import io.muster.keyspace.server.peer.Vitals;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.engine.AppendMeter;
 import io.muster.keyspace.server.raft.engine.EngineSettings;
@@ -20,6 +21,8 @@ import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.store.Store;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +59,8 @@ final class MemberParts {
     private final MemberTracker tracker;
     final OwnHistory history;
     private final HistoryWatch histories;
+    private final AddressMover mover;
+    volatile @Nullable Supplier<Vitals> vitals;
 
     MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
         this.scheduler = machine.scheduler();
@@ -127,6 +132,7 @@ final class MemberParts {
         this.publisher = new MemberPublisher(
                 membership.clusterId(), membership.self(), store, keyspace, engine, state::snapshotsLoaded);
         this.expiry = new ExpiryTimer(store, keyspace, clock, this::leads);
+        this.mover = new AddressMover(storage, store, keyspace, engine, this::decide);
         this.known = new KnownMembers(
                 storage.identity(),
                 this.settings.maxClusterVersion(),
@@ -135,7 +141,8 @@ final class MemberParts {
                 clients,
                 () -> engine.status().leaderId(),
                 this::change,
-                this::ownFigures);
+                this::ownFigures,
+                mover::pending);
         // Members that a forced start has left behind could still commit writes until they have stopped.
         var _ = known.gone().thenRun(links::mute);
         this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
@@ -252,7 +259,8 @@ final class MemberParts {
     }
 
     MemberFigures ownFigures() {
-        return disk().figures(engine.status().index());
+        Supplier<Vitals> source = vitals;
+        return disk().figures(engine.status().index(), source == null ? null : source.get());
     }
 
     private int clusterVersion() {
@@ -296,6 +304,7 @@ final class MemberParts {
         groupChanges.tick();
         learners.tick();
         tracker.tick();
+        mover.tick();
         checks.tick();
     }
 }

@@ -3,7 +3,6 @@ package io.muster.keyspace.server.raft;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.log.Disk;
-import io.muster.keyspace.server.log.History;
 import io.muster.keyspace.server.log.MemberFiles;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.MeteredDisk;
@@ -20,10 +19,12 @@ final class MemberStorage {
     static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
         if (settings.forceNewCluster()) {
             try (Storage storage = open(settings, machine, machine.disk())) {
-                // First, so that a crash cannot leave the forced log under the ID of the old history.
-                storage.saveHistory(
-                        History.assigned(History.unreserved(machine.scheduler().random())));
-                RestoredStart.force(storage, settings);
+                RestoredStart.force(
+                        storage,
+                        machine.scheduler().random(),
+                        settings.clock().instant(),
+                        settings.raft().maxClusterVersion(),
+                        settings.written() != null);
             } catch (IOException e) {
                 throw new UnusableDataDir(
                         "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);

@@ -41,6 +41,12 @@ public interface MemberView {
     /// The cluster version and the history ID, as far as this member has applied the log.
     ClusterRecord cluster();
 
+    /// The ID of the history that this member's log belongs to; 0 while it has none.
+    long history();
+
+    /// Whether a member with this ID has been removed. Its ID is never used again.
+    boolean wasRemoved(long id);
+
     /// The keyspace as this member serves it: writes and linearizable reads go through the group.
     Keyspace keyspace();
 

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.raft;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.log.History;
 import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Storage;
@@ -42,30 +43,34 @@ final class RestoredStart {
         }
     }
 
-    /// Makes the member continue alone.
-    static void force(Storage storage, MemberSettings settings) throws IOException {
+    /// Makes the member continue alone, in a new history.
+    ///
+    /// @param random the source of the history ID
+    /// @param version the cluster version to continue with
+    /// @param migrated whether this process has just converted the data from etcd's
+    static void force(Storage storage, long random, Instant now, int version, boolean migrated) throws IOException {
+        // First, so that a crash cannot leave the forced log under the ID of the old history.
+        storage.saveHistory(History.assigned(History.unreserved(random)));
         if (storage.recovered().vote().term() == 0) {
             return;
         }
-        Instant now = settings.clock().instant();
         List<Command> bump = List.of();
-        if (bumpsIndex(storage, settings)) {
+        if (!migrated && bumpsIndex(storage, version)) {
             // The member would raise the cluster version anyway, but only after its first writes.
-            int version = settings.raft().maxClusterVersion();
             storage.requireVersion(version);
             bump = List.of(
                     new Command.SetVersions(Map.of(storage.identity().memberId(), version)), new Command.BumpIndex());
         }
         ForcedGroup.write(storage, now, bump);
         raiseTerm(storage, now);
+        storage.log().flush();
     }
 
     // A migration from etcd and a backup of an earlier release continue with their indexes. The latter has version 1.
-    private static boolean bumpsIndex(Storage storage, MemberSettings settings) {
+    private static boolean bumpsIndex(Storage storage, int version) {
         MemberIdentity identity = storage.identity();
-        return settings.raft().maxClusterVersion() > ClusterRecord.FIRST_VERSION
+        return version > ClusterRecord.FIRST_VERSION
                 && !isFirst(storage)
-                && settings.written() == null
                 && (identity.clusterVersion() > ClusterRecord.FIRST_VERSION
                         || identity.members().size() > 1);
     }

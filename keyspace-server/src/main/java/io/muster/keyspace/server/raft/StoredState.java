@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,39 @@ public final class StoredState {
             return store.image();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /// The end of a log. Of two logs, the one with the higher term, or else the higher index, reaches further.
+    ///
+    /// @param lacking whether the member was still receiving the log
+    public record LogEnd(long term, long index, boolean lacking) {}
+
+    /// The end of the log in a copy of a data directory.
+    public static LogEnd end(Path dataDir, MemberIdentity identity) {
+        try (Storage storage = open(dataDir, null, identity)) {
+            Storage.Recovered log = storage.recovered();
+            return log.entries().isEmpty()
+                    ? new LogEnd(
+                            log.snapshot()
+                                    .map(snapshot -> snapshot.meta().term())
+                                    .orElse(0L),
+                            log.entriesAfter(),
+                            log.lacking())
+                    : new LogEnd(
+                            log.entries().getLast().term(),
+                            log.entries().getLast().index(),
+                            log.lacking());
+        }
+    }
+
+    /// Does to a stopped member what `--force-new-cluster` does at a start.
+    ///
+    /// @param random the source of the new history ID
+    public static void force(Path dataDir, @Nullable Path walDir, MemberIdentity identity, long random, Instant now)
+            throws IOException {
+        try (Storage storage = open(dataDir, walDir, identity)) {
+            RestoredStart.force(storage, random, now, identity.clusterVersion(), false);
         }
     }
 

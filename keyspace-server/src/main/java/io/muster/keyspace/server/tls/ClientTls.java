@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.tls;
 
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
@@ -22,6 +23,7 @@ public final class ClientTls {
 
     // Guarded by this.
     private String stamp;
+    private Optional<TlsFiles.Validity> validity = Optional.empty();
     private @Nullable SSLContext context;
 
     private ClientTls(TlsFiles files, boolean believesAnybody, TlsRules rules, @Nullable String serverName)
@@ -116,8 +118,18 @@ public final class ClientTls {
         return factory;
     }
 
+    /// The validity of the files that the next connection uses.
+    public synchronized Optional<TlsFiles.Validity> validity() {
+        if (files.certificate() != null) {
+            var _ = context();
+        }
+        return validity;
+    }
+
     private SSLContext read() throws UnusableTls {
-        return believesAnybody ? files.unverifiedContext() : files.context(rules::check);
+        SSLContext read = believesAnybody ? files.unverifiedContext() : files.context(rules::check);
+        validity = files.validity();
+        return read;
     }
 
     // A new CRL needs a new context too, because resumed sessions are not verified again.

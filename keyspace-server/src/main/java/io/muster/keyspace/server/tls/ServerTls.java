@@ -40,6 +40,7 @@ public final class ServerTls {
 
     // Guarded by this.
     private String stamp;
+    private Optional<TlsFiles.Validity> validity;
 
     private ServerTls(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
         this.files = files;
@@ -55,6 +56,7 @@ public final class ServerTls {
         };
         factory.setSslContext(files.context(rules::check));
         factory.setNeedClientAuth(clients.required());
+        this.validity = files.validity();
     }
 
     /// What a listener does with client certificates.
@@ -170,11 +172,22 @@ public final class ServerTls {
         try {
             SSLContext context = files.context(rules::check);
             factory.reload(f -> f.setSslContext(context));
+            validity = files.validity();
             LOG.info("reloaded the TLS files certificate={}", files.certificate());
         } catch (UnusableTls e) {
             LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
         } catch (Exception e) {
             throw new IllegalStateException("TLS cannot be set up again", e);
         }
+    }
+
+    public boolean requiresCertificate() {
+        return clients.required();
+    }
+
+    /// The validity of the files that the next connection uses.
+    public synchronized Optional<TlsFiles.Validity> validity() {
+        refresh();
+        return validity;
     }
 }

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.webclient;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
@@ -71,6 +72,19 @@ public final class RequestFailure extends IOException {
     /// Whether the server may have received the request.
     public boolean isSent() {
         return sent;
+    }
+
+    /// Whether no connection was established.
+    public boolean isUnreachable() {
+        for (Throwable cause = getCause(); cause != null && !sent; cause = cause.getCause()) {
+            if (cause instanceof SocketException
+                    || cause instanceof SocketTimeoutException
+                    || cause instanceof UnknownHostException
+                    || cause instanceof UnresolvedAddressException) {
+                return !String.valueOf(cause.getMessage()).contains("reset");
+            }
+        }
+        return false;
     }
 
     /// Whether the server received the request and did not respond in time.

@@ -186,7 +186,7 @@ class ClientPortTest {
         Answer self = client.exchange("GET", "/v2/stats/self");
 
         assertEquals(503, health.status());
-        assertEquals("{\"health\": \"false\"}\n", health.body());
+        assertEquals("{\"health\":\"false\",\"reason\":\"RAFT NO LEADER\"}", health.body());
         assertEquals(503, leader.status());
         assertEquals("{\"message\":\"During election\"}", leader.body());
         assertTrue(self.body().contains("\"state\":\"StateFollower\""), self.body());

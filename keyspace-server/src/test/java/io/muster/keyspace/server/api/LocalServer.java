@@ -78,6 +78,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
                 "",
                 settings,
                 v3,
+                () -> true,
                 clock,
                 new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
                 BCrypt.MIN_COST);
@@ -296,7 +297,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
         return CompletableFuture.completedFuture(Optional.of(
-                new MemberFigures("0.1.0", status().index(), 90_000_000, disk.freeBytes(), disk.trouble())));
+                new MemberFigures("0.1.0", status().index(), 90_000_000, disk.freeBytes(), disk.trouble(), null)));
     }
 
     @Override
@@ -307,5 +308,15 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public long clusterId() {
         return 0x7e27652122e8b2aeL;
+    }
+
+    @Override
+    public long history() {
+        return 0;
+    }
+
+    @Override
+    public boolean wasRemoved(long id) {
+        return false;
     }
 }

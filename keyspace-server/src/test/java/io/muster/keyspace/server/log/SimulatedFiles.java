@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The files of a member beside its log, in a simulated world. Each change is there at once, and stays there.
 public final class SimulatedFiles implements MemberFiles {
+    private PendingAddresses addresses = PendingAddresses.NONE;
     private final Path directory;
     private @Nullable MemberIdentity identity;
     private @Nullable String condemned;
@@ -92,4 +93,14 @@ public final class SimulatedFiles implements MemberFiles {
 
     @Override
     public void close() {}
+
+    @Override
+    public PendingAddresses addresses() {
+        return addresses;
+    }
+
+    @Override
+    public void saveAddresses(PendingAddresses pending) {
+        addresses = pending;
+    }
 }

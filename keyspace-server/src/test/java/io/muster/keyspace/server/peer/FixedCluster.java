@@ -73,7 +73,7 @@ final class FixedCluster implements ClusterView {
 
     @Override
     public MemberFigures figures() {
-        return new MemberFigures("0.1.0", 7, 90_000_000, 1L << 40, "");
+        return new MemberFigures("0.1.0", 7, 90_000_000, 1L << 40, "", null);
     }
 
     @Override

@@ -1,0 +1,182 @@
+package io.muster.etcdctl;
+
+import io.muster.etcdctl.cluster.Cluster;
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.Endpoint;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.etcdctl.http.HttpResponse;
+import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.wire.Diagnosis;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.JsonWriter;
+import io.muster.keyspace.wire.MalformedBytesException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The command `doctor`. It merges the findings of all members that it reaches, because each sees only its own links.
+final class DoctorCommand {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final Cluster cluster;
+    private final Terminal terminal;
+
+    /// @param diagnosis null after a failure
+    private record Visit(String url, @Nullable Diagnosis diagnosis, String failure) {}
+
+    DoctorCommand(Cluster cluster, Terminal terminal) {
+        this.cluster = cluster.waitingAtLeast(TIMEOUT);
+        this.terminal = terminal;
+    }
+
+    ExitCode run(String format) throws CommandFailure, InterruptedException {
+        if (!List.of("simple", "json").contains(format)) {
+            throw SnapshotCommands.fault("doctor has no output format '" + format + "'; use simple or json");
+        }
+        List<String> given = cluster.endpoints().stream().map(Endpoint::url).toList();
+        List<Visit> visits = visit(given);
+        Map<String, Diagnosis> views = views(visits);
+        // A member may advertise localhost, where this machine has another cluster.
+        Set<String> clusters = views.values().stream().map(Diagnosis::cluster).collect(Collectors.toSet());
+        boolean secure = given.stream().allMatch(url -> url.startsWith("https:"));
+        List<String> learned = views.values().stream()
+                .flatMap(view -> view.clientUrls().stream())
+                .filter(url -> !given.contains(url) && (!secure || url.startsWith("https:")))
+                .distinct()
+                .toList();
+        views.putAll(views(visit(learned)));
+        views.values().removeIf(view -> !clusters.contains(view.cluster()));
+        List<Problem> findings = views.isEmpty()
+                ? visits.stream().map(DoctorCommand::unreachable).toList()
+                : merge(views);
+        long errors = findings.stream().filter(Problem::error).count();
+        print(findings, errors, format);
+        return errors == 0 ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
+    }
+
+    private static Problem unreachable(Visit visit) {
+        return new Problem(
+                true,
+                "endpoint",
+                "",
+                "no diagnosis from " + visit.url() + ": " + visit.failure(),
+                "start the member, or correct --endpoints and the TLS options");
+    }
+
+    private static List<Problem> merge(Map<String, Diagnosis> views) {
+        Map<String, Problem> merged = new LinkedHashMap<>();
+        if (views.values().stream()
+                        .filter(view -> !view.history().isEmpty())
+                        .map(view -> view.cluster() + view.history())
+                        .distinct()
+                        .count()
+                > 1) {
+            merged.put(
+                    "histories",
+                    new Problem(
+                            true,
+                            "divergence",
+                            "",
+                            "the endpoints belong to different clusters or histories: "
+                                    + views.entrySet().stream()
+                                            .map(view -> view.getKey() + " has history "
+                                                    + view.getValue().history())
+                                            .collect(Collectors.joining(", ")),
+                            "correct --endpoints; or stop the members whose data you do not need, move their data directories away, and start them with --join"));
+        }
+        boolean quorum = views.values().stream().anyMatch(Diagnosis::quorum);
+        views.forEach((url, view) -> {
+            // A member that is cut off would blame the others, and advise a recovery.
+            if (quorum && !view.quorum()) {
+                merged.put(
+                        url,
+                        new Problem(
+                                true,
+                                "quorum",
+                                "",
+                                "the member at " + url + " has no quorum, although others have one",
+                                "check its log, its network and its peer certificates"));
+            }
+            view.findings().stream()
+                    .filter(finding -> quorum == view.quorum()
+                            || !List.of("quorum", "member-down").contains(finding.check()))
+                    .forEach(finding -> merged.merge(
+                            finding.check() + " " + finding.member(),
+                            finding,
+                            (first, second) -> first.error() ? first : second));
+        });
+        return merged.values().stream()
+                .sorted(Comparator.comparing(finding -> !finding.error()))
+                .toList();
+    }
+
+    private void print(List<Problem> findings, long errors, String format) {
+        long warnings = findings.size() - errors;
+        if (format.equals("json")) {
+            JsonWriter json = new JsonWriter()
+                    .open()
+                    .member("errors", errors)
+                    .member("warnings", warnings)
+                    .member("findings", findings, (out, finding) -> finding.writeTo(out));
+            terminal.printLine(new String(json.close().toByteArray(), StandardCharsets.UTF_8));
+            return;
+        }
+        for (Problem finding : findings) {
+            terminal.printLine(finding.severity() + ": " + finding.problem().replaceAll("\\p{Cc}", " "));
+            terminal.printLine("  remedy: " + finding.remedy().replaceAll("\\p{Cc}", " "));
+        }
+        terminal.printLine(findings.isEmpty() ? "no problems found" : "errors: " + errors + ", warnings: " + warnings);
+    }
+
+    private static Map<String, Diagnosis> views(List<Visit> visits) {
+        Map<String, Diagnosis> views = new LinkedHashMap<>();
+        for (Visit visit : visits) {
+            if (visit.diagnosis() != null) {
+                views.put(visit.url(), visit.diagnosis());
+            }
+        }
+        return views;
+    }
+
+    private List<Visit> visit(List<String> urls) throws InterruptedException {
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            return threads
+                    .invokeAll(urls.stream()
+                            .<Callable<Visit>>map(url -> () -> ask(url))
+                            .toList())
+                    .stream()
+                    .map(Future::resultNow)
+                    .toList();
+        }
+    }
+
+    private Visit ask(String url) {
+        try {
+            HttpResponse response = cluster.askOne(Endpoint.parse(url), HttpRequest.get(Diagnosis.PATH));
+            return response.status() == 200
+                    ? new Visit(url, Diagnosis.read(response.body()), "")
+                    : new Visit(
+                            url,
+                            null,
+                            response.status() == 404
+                                    ? "it is not the client URL of a current Muster member"
+                                    : "HTTP status " + response.status());
+        } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
+            return new Visit(url, null, Reason.of(e));
+        } catch (CommandFailure e) {
+            return new Visit(url, null, e.lines());
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.muster.etcdctl;
+
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.line.Arguments;
+import io.muster.etcdctl.line.Flag;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.offline.QuorumRecovery;
+import io.muster.keyspace.server.offline.Readdress;
+import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.tls.UnusableTls;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The commands `recover` and `readdress`.
+final class RecoveryCommands {
+    private final Arguments line;
+    private final Terminal terminal;
+    private final Path dataDir;
+
+    RecoveryCommands(Arguments line, Terminal terminal) throws CommandFailure {
+        if (line.text(RecoveryVerbs.DATA_DIR).isEmpty()) {
+            throw SnapshotCommands.fault("name the stopped member's directory with --data-dir");
+        }
+        this.line = line;
+        this.terminal = terminal;
+        this.dataDir = Path.of(line.text(RecoveryVerbs.DATA_DIR));
+        DataDirCommands.silenceServerLog();
+    }
+
+    ExitCode readdress() throws CommandFailure {
+        if (line.words().size() != 1) {
+            throw SnapshotCommands.fault("readdress expects one argument: NAME=URL,NAME=URL,...");
+        }
+        try {
+            for (MemberInfo member : Readdress.apply(dataDir, line.words().getFirst())) {
+                terminal.printLine(member.hexId() + ": name=" + member.name() + " peerURLs="
+                        + String.join(",", member.peerUrls()));
+            }
+        } catch (IOException | UnusableDataDir | IllegalArgumentException e) {
+            throw SnapshotCommands.fault(Reason.of(e));
+        }
+        terminal.printLine("Run the same command on every member, then start each with its new URLs.");
+        return ExitCode.OK;
+    }
+
+    ExitCode recover() throws CommandFailure, InterruptedException {
+        ClientTls tls = peerTls();
+        try (var recovery = new QuorumRecovery(dataDir, path(RecoveryVerbs.WAL_DIR))) {
+            terminal.printError("Reading a temporary copy of " + dataDir);
+            QuorumRecovery.Reach reach = recovery.inspect();
+            report(reach);
+            Optional<String> objection = QuorumRecovery.objection(
+                    reach, tls, List.of(line.text(RecoveryVerbs.ASSUME_LOST).split(",", -1)));
+            if (objection.isPresent()) {
+                throw SnapshotCommands.fault("nothing was changed: " + objection.get());
+            }
+            if (!line.isSet(RecoveryVerbs.YES)) {
+                terminal.printLine(
+                        "Nothing was changed. Add --yes on one survivor only: that with the highest term, then the highest index.");
+                return ExitCode.OK;
+            }
+            terminal.printError("Backing up " + dataDir);
+            terminal.printLine("The previous data is in " + recovery.backUp(Instant.now()));
+            recovery.force(reach, Instant.now());
+            terminal.printLine(
+                    "Recovered. Start this member, then start the others with --join and empty data directories.");
+            return ExitCode.OK;
+        } catch (IOException | UncheckedIOException | UnusableDataDir e) {
+            throw SnapshotCommands.fault(Reason.of(e));
+        }
+    }
+
+    private void report(QuorumRecovery.Reach reach) {
+        terminal.printLine("member:      " + Long.toHexString(reach.identity().memberId()) + " of cluster "
+                + Long.toHexString(reach.identity().clusterId()));
+        terminal.printLine("last entry:  term " + reach.log().term() + ", index "
+                + reach.log().index());
+        terminal.printLine("last write:  " + reach.lastWrite());
+        terminal.printLine("v2 index:    " + reach.v2Index());
+        terminal.printLine("v3 revision: " + (reach.v3Revision() == 0 ? "none" : reach.v3Revision()));
+        for (MemberInfo other : reach.others()) {
+            terminal.printLine("removes:     " + (other.hexId() + " " + other.name()).strip() + " at "
+                    + String.join(",", other.peerUrls()));
+        }
+        terminal.printLine("may be lost: every write that the other members acknowledged after " + reach.lastWrite());
+        if (reach.log().lacking()) {
+            terminal.printLine(
+                    "Warning: this member was still catching up; a snapshot or another survivor may have much more.");
+        }
+    }
+
+    private ClientTls peerTls() throws CommandFailure {
+        Path certificate = path(RecoveryVerbs.PEER_CERT);
+        Path key = path(RecoveryVerbs.PEER_KEY);
+        if ((certificate == null) != (key == null)) {
+            throw SnapshotCommands.fault("--peer-cert-file and --peer-key-file go together; set both or none");
+        }
+        try {
+            return ClientTls.of(new TlsFiles(certificate, key, path(RecoveryVerbs.PEER_CA)));
+        } catch (UnusableTls e) {
+            throw SnapshotCommands.fault(e.line());
+        }
+    }
+
+    private @Nullable Path path(Flag flag) {
+        return line.text(flag).isEmpty() ? null : Path.of(line.text(flag));
+    }
+}

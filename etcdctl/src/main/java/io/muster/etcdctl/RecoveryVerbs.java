@@ -1,0 +1,65 @@
+package io.muster.etcdctl;
+
+import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.etcdctl.line.Arguments;
+import io.muster.etcdctl.line.Flag;
+import java.util.List;
+
+/// The arguments of `doctor`, `recover` and `readdress`, which are the same with both APIs.
+final class RecoveryVerbs {
+    static final Flag DATA_DIR = Flag.text("data-dir", "data directory of the stopped member");
+    static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory, if the member has one");
+    static final Flag YES = Flag.toggle("yes", "back up and change the directory; without it, only report");
+    static final Flag PEER_CERT = Flag.text("peer-cert-file", "TLS certificate for asking the other members");
+    static final Flag PEER_KEY = Flag.text("peer-key-file", "private key for --peer-cert-file");
+    static final Flag PEER_CA = Flag.text("peer-trusted-ca-file", "CA bundle that verifies the other members");
+    static final Flag ASSUME_LOST =
+            Flag.text("assume-lost", "peer URLs at which something other than a member now listens");
+
+    static final Verb.Leaf DOCTOR = new Verb.Leaf(
+            "doctor", "list the cluster's problems and their remedies", "", List.of(), (_, _) -> new Examine());
+    static final Verb.Leaf RECOVER = new Verb.Leaf(
+            "recover",
+            "after quorum loss, turn a stopped survivor into a single-member cluster",
+            "",
+            List.of(DATA_DIR, WAL_DIR, YES, PEER_CERT, PEER_KEY, PEER_CA, ASSUME_LOST),
+            (line, terminal) -> new Recover(line, terminal));
+    static final Verb.Leaf READDRESS = new Verb.Leaf(
+            "readdress",
+            "change peer URLs in a stopped member's data directory",
+            "<name=peerURL,...>",
+            List.of(DATA_DIR),
+            (line, terminal) -> new ChangeAddresses(line, terminal));
+
+    private RecoveryVerbs() {}
+
+    /// These commands must work while no member responds.
+    sealed interface Unsynced extends Subcommand {
+        @Override
+        default boolean wantsAllMembers() {
+            return false;
+        }
+    }
+
+    record Examine() implements Unsynced {
+        @Override
+        public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
+            return session.doctor();
+        }
+    }
+
+    record Recover(Arguments line, Terminal terminal) implements Unsynced {
+        @Override
+        public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
+            return new RecoveryCommands(line, terminal).recover();
+        }
+    }
+
+    record ChangeAddresses(Arguments line, Terminal terminal) implements Unsynced {
+        @Override
+        public ExitCode perform(Session session) throws CommandFailure {
+            return new RecoveryCommands(line, terminal).readdress();
+        }
+    }
+}

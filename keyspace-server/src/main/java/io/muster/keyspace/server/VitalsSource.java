@@ -1,0 +1,90 @@
+package io.muster.keyspace.server;
+
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.peer.Vitals;
+import io.muster.keyspace.server.process.OffsetClock;
+import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.v3.call.V3Policy;
+import io.muster.mvcc.MvccState;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/// Collects this member's [Vitals].
+record VitalsSource(ServerConfig config, MemberView member, ServerTlsSetup tls, V3Policy policy)
+        implements Supplier<Vitals> {
+    private record V3Facts(long bytes, List<String> alarms, boolean auth) {}
+
+    /// Not loaded without v3 data.
+    private static final class V3FactsReader {
+        static V3Facts read(MemberView member) {
+            MvccState state = member.v3().state();
+            return new V3Facts(
+                    state.logicalBytes(),
+                    state.alarms().stream()
+                            .map(alarm -> alarm.getAlarm().name())
+                            .distinct()
+                            .toList(),
+                    state.auth().enabled());
+        }
+    }
+
+    @Override
+    public Vitals get() {
+        V3Facts v3 = member.v3InUse().isDone() ? V3FactsReader.read(member) : new V3Facts(0, List.of(), false);
+        Path wal = Objects.requireNonNullElse(config.data().walDir(), config.dataDir());
+        return new Vitals(
+                OffsetClock.ofProcess().millis(),
+                member.members().stream()
+                        .map(MemberInfo::id)
+                        .filter(member::isConnected)
+                        .toList(),
+                config.raft().maxClusterVersion(),
+                member.disk().refusal() != null,
+                Math.max(diskPercent(config.dataDir()), diskPercent(wal)),
+                percent(v3.bytes(), config.v3().quotaBytes()),
+                v3.alarms(),
+                tls.expiries(),
+                openApis(v3));
+    }
+
+    private List<String> openApis(V3Facts v3) {
+        if (member.isPartial() || config.addresses().listenClients().stream().noneMatch(this::admitsAnyone)) {
+            return List.of();
+        }
+        Access v2 = member.access();
+        List<String> open = new ArrayList<>();
+        if (config.clients().v2() && (!v2.enabled() || v2.allowsGuest("/", true))) {
+            open.add("v2");
+        }
+        // v2 authentication also protects the v3 API.
+        if (config.v3().enabled() && policy.refusal().get().isEmpty() && !v3.auth() && !v2.enabled()) {
+            open.add("v3");
+        }
+        return open;
+    }
+
+    // By the text, because resolving a name could block.
+    private boolean admitsAnyone(ServerUrl url) {
+        boolean local = url.text().startsWith("unix") || url.host().matches("localhost|127(\\.\\d+){3}|\\[?::1]?");
+        return !local
+                && !(url.secure() && tls.clients() != null && tls.clients().requiresCertificate());
+    }
+
+    // As df computes it, without the space that is reserved for root.
+    private static int diskPercent(Path directory) {
+        File disk = directory.toFile();
+        long used = disk.getTotalSpace() - disk.getFreeSpace();
+        return percent(used, used + disk.getUsableSpace());
+    }
+
+    private static int percent(long part, long whole) {
+        return whole <= 0 ? 0 : (int) (100.0 * part / whole);
+    }
+}

@@ -1,0 +1,70 @@
+package io.muster.keyspace.server.config;
+
+import io.muster.keyspace.server.bootstrap.PeerUrl;
+import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.tls.TlsSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// The flags of `--join`.
+///
+/// @param endpoints client URLs of the cluster; empty for `auto`
+/// @param login `name:password`; empty for none
+/// @param tls the files for connections to client ports
+public record JoinSettings(List<String> endpoints, String login, TlsFiles tls) {
+
+    /// Empty without `--join`.
+    static Optional<JoinSettings> read(FlagValues values, TlsSettings clients, Consumer<String> faults) {
+        String join = values.text("join");
+        if (join.isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> endpoints = join.equals("auto")
+                ? List.of()
+                : Stream.of(join.split(",", -1))
+                        .map(url -> url.strip().replaceFirst("/$", ""))
+                        .distinct()
+                        .toList();
+        for (String url : endpoints) {
+            try {
+                var _ = PeerUrl.check(url);
+            } catch (IllegalArgumentException _) {
+                faults.accept("--join has '" + url.replaceFirst("//.*@", "//***@")
+                        + "'; use auto, or client URLs of the form http://host:port");
+            }
+        }
+        String login = values.text("join-user");
+        if (!login.isEmpty() && !login.contains(":")) {
+            faults.accept("--join-user has no password; use name:password");
+        }
+        Path certificate = values.path("join-cert");
+        Path key = values.path("join-key");
+        if ((certificate == null) != (key == null)) {
+            faults.accept("--join-cert and --join-key go together; set both or none");
+            return Optional.empty();
+        }
+        TlsFiles own = Objects.requireNonNullElse(clients.outgoing(), new TlsFiles(null, null, List.of()));
+        Path ca = values.path("join-cacert");
+        List<Path> authorities = ca == null ? own.authorities() : List.of(ca);
+        return Optional.of(new JoinSettings(
+                endpoints,
+                login,
+                certificate == null
+                        ? new TlsFiles(own.certificate(), own.key(), authorities)
+                        : new TlsFiles(certificate, key, authorities)));
+    }
+
+    public boolean isAuto() {
+        return endpoints.isEmpty();
+    }
+
+    /// Omits the password.
+    @Override
+    public String toString() {
+        return isAuto() ? "auto" : String.join(",", endpoints);
+    }
+}

@@ -1,0 +1,89 @@
+package io.muster.keyspace.server.join;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.BootstrapHttp;
+import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.keyspace.server.bootstrap.InitialCluster;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.Candidate;
+import io.muster.keyspace.server.bootstrap.PeerProbe;
+import io.muster.keyspace.server.bootstrap.RunningCluster;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.webclient.WebClient;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The decision of `--join auto` between joining a running cluster and the normal bootstrap.
+public final class AutoJoin {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoJoin.class);
+
+    private AutoJoin() {}
+
+    /// The client URLs of the cluster to join; empty for the normal bootstrap.
+    ///
+    /// @param initial the initial members, from the configuration or a full discovery token
+    public static Optional<List<String>> find(ServerConfig config, InitialCluster initial, ClientTls tls)
+            throws StartFailure, InterruptedException {
+        Candidate self = new Candidate(config.name(), config.peerUrls());
+        List<PeerProbe> probes;
+        try (WebClient http = BootstrapHttp.toPeers(tls)) {
+            probes = PeerProbe.all(
+                    http,
+                    initial.members().stream()
+                            .filter(member -> !self.sharesUrlWith(member))
+                            .toList());
+        }
+        List<MemberInfo> members = PeerProbe.responding(probes).stream()
+                .map(PeerProbe.Responding::cluster)
+                .filter(RunningCluster::hasStarted)
+                .flatMap(cluster -> cluster.members().stream())
+                .toList();
+        boolean listed = initial.members().stream().anyMatch(self::matches);
+        if (members.isEmpty()) {
+            List<String> results = probes.stream().map(PeerProbe::describe).toList();
+            if (listed && isDiscovered(config) && initial.members().stream().noneMatch(self::sharesUrlWith)) {
+                // The normal bootstrap would make it a proxy for good.
+                throw new StartFailure("cannot join: " + config.name()
+                        + " is registered with another peer URL, and no member responds " + results
+                        + "; start the members, or name their client URLs in --join");
+            }
+            LOG.info("--join=auto found no running cluster {}", results);
+            return Optional.empty();
+        }
+        // A machine beyond the size of the discovery token becomes a proxy, as without the flag.
+        boolean surplus = !listed && members.stream().noneMatch(self::matches);
+        if (surplus || isAwaited(config, initial, members)) {
+            return Optional.empty();
+        }
+        // The password must not leave unencrypted if this member's own clients use TLS.
+        boolean secure = config.addresses().advertiseClients().stream().anyMatch(ServerUrl::secure);
+        return Optional.of(members.stream()
+                .flatMap(member -> member.clientUrls().stream())
+                .filter(url -> url.startsWith("https:") || (!secure && url.startsWith("http:")))
+                .distinct()
+                .toList());
+    }
+
+    private static boolean isDiscovered(ServerConfig config) {
+        return config.source() instanceof ClusterSource.Discovery || config.source() instanceof ClusterSource.Token;
+    }
+
+    // Whether the cluster expects this server's first start. A discovery URL would reject its second registration.
+    private static boolean isAwaited(ServerConfig config, InitialCluster initial, List<MemberInfo> members) {
+        Optional<MemberInfo> founder = initial.named(config.name());
+        Candidate self = new Candidate(config.name(), config.peerUrls());
+        if (founder.isEmpty() || config.source() instanceof ClusterSource.Discovery) {
+            return false;
+        }
+        List<MemberInfo> own = members.stream()
+                .filter(member -> config.joining()
+                        ? self.sharesUrlWith(member)
+                        : member.id() == founder.get().id())
+                .toList();
+        return !own.isEmpty() && own.stream().allMatch(member -> member.name().isEmpty());
+    }
+}

@@ -1,0 +1,108 @@
+package io.muster.keyspace.server.join;
+
+import io.muster.keyspace.server.bootstrap.BootstrapHttp;
+import io.muster.keyspace.server.bootstrap.JoinProtocol;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.Admitted;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.Candidate;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.JoinOrder;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.JoinPlan;
+import io.muster.keyspace.server.config.JoinSettings;
+import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.tls.TlsRules;
+import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.keyspace.server.webclient.RequestFailure;
+import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.keyspace.server.webclient.WebRequest;
+import io.muster.keyspace.server.webclient.WebResponse;
+import io.muster.keyspace.wire.MessageJson;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+
+/// The requests of [JoinProtocol].
+final class JoinClient implements AutoCloseable {
+    private static final Duration PLAN_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
+    private static final int MAX_BYTES = 1 << 20;
+
+    private final WebClient http;
+    private final Map<String, String> headers;
+
+    /// A request that has failed at one endpoint.
+    static final class Declined extends Exception {
+        private static final long serialVersionUID = 1;
+
+        /// Whether waiting may help.
+        final boolean temporary;
+
+        /// Whether a member stands in the way, whatever other endpoints respond.
+        final boolean conflict;
+
+        Declined(String endpoint, String reason, int status) {
+            super(endpoint + ": " + reason.replaceAll("\\p{Cc}", " "), null, false, false);
+            this.temporary = status >= 500 || status == 429;
+            this.conflict = status == 409;
+        }
+    }
+
+    JoinClient(JoinSettings settings, TlsRules ofClients) throws StartFailure {
+        try {
+            // The allowed names are those of clients, not of servers.
+            var rules = new TlsRules(ofClients.protocols(), ofClients.crl(), List.of(), List.of());
+            http = BootstrapHttp.toPeers(ClientTls.of(settings.tls(), rules, null));
+        } catch (UnusableTls e) {
+            throw new StartFailure("cannot use the TLS files of --join: " + e.line(), e);
+        }
+        byte[] login = settings.login().getBytes(StandardCharsets.UTF_8);
+        headers = login.length == 0
+                ? Map.of()
+                : Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+    }
+
+    JoinPlan plan(String endpoint, Candidate candidate) throws Declined, InterruptedException {
+        return post(endpoint, JoinProtocol.PLAN, candidate, JoinPlan.class, PLAN_TIMEOUT);
+    }
+
+    Admitted commit(String endpoint, JoinOrder order) throws Declined, InterruptedException {
+        return post(endpoint, JoinProtocol.COMMIT, order, Admitted.class, COMMIT_TIMEOUT);
+    }
+
+    @Override
+    public void close() {
+        http.close();
+    }
+
+    private <T extends Record> T post(String endpoint, String path, Record message, Class<T> type, Duration timeout)
+            throws Declined, InterruptedException {
+        WebRequest request =
+                WebRequest.of("POST", URI.create(endpoint + path), "application/json", JoinProtocol.write(message));
+        try {
+            WebResponse<byte[]> response = http.send(request.with(headers).within(timeout), MAX_BYTES);
+            if (response.status() != 200) {
+                throw new Declined(endpoint, reason(response), response.status());
+            }
+            return JoinProtocol.read(response.body(), type);
+        } catch (RequestFailure e) {
+            String hint = e.isUnreachable() || e.isLate()
+                    ? ""
+                    : "; check the URL's scheme, --join-cacert, --join-cert and --join-key";
+            throw new Declined(endpoint, e.reason() + hint, 503);
+        } catch (IOException _) {
+            throw new Declined(endpoint, "the response is not that of a Muster member; correct --join", 400);
+        }
+    }
+
+    private static String reason(WebResponse<byte[]> response) {
+        return switch (response.status()) {
+            case 401 ->
+                "insufficient credentials; set --join-user (ETCD_JOIN_USER) to name:password of a user with the root role, or --join-cert to that user's certificate";
+            case 404, 405 -> "it does not support --join; name the client URL of a current Muster member";
+            default -> MessageJson.read(response.body()).orElse("HTTP status " + response.status());
+        };
+    }
+}

@@ -1,0 +1,207 @@
+package io.muster.keyspace.server.join;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.BootstrapHttp;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.Admitted;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.Candidate;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.JoinOrder;
+import io.muster.keyspace.server.bootstrap.JoinProtocol.JoinPlan;
+import io.muster.keyspace.server.bootstrap.Membership;
+import io.muster.keyspace.server.bootstrap.PeerProbe;
+import io.muster.keyspace.server.bootstrap.RunningCluster;
+import io.muster.keyspace.server.config.JoinSettings;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.log.DataDir;
+import io.muster.keyspace.server.log.MemberDir;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.VersionGuard;
+import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.webclient.WebClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Has this server added to a running cluster. It waits for as long as the cluster is unreachable or has no quorum.
+public final class Joiner {
+    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
+
+    /// How long a member must stay unreachable to be replaced, or reachable for the join to be refused.
+    private static final Duration GRACE = Duration.ofSeconds(10);
+
+    private final ServerConfig config;
+    private final Candidate self;
+    private final List<String> endpoints;
+    private final JoinClient client;
+    private final WebClient peers;
+    private String state = "";
+    private long stateSince;
+    private long loggedAt;
+
+    private Joiner(ServerConfig config, List<String> endpoints, JoinClient client, WebClient peers) {
+        this.config = config;
+        this.self = new Candidate(config.name(), config.peerUrls());
+        this.endpoints = endpoints;
+        this.client = client;
+        this.peers = peers;
+    }
+
+    /// Returns once the cluster has added this server.
+    ///
+    /// @param clientUrls may include this server's own
+    public static Membership join(
+            ServerConfig config, JoinSettings settings, List<String> clientUrls, ClientTls toPeers)
+            throws StartFailure, InterruptedException {
+        List<String> endpoints = clientUrls.stream()
+                .filter(url -> !config.clientUrls().contains(url))
+                .toList();
+        if (endpoints.isEmpty()) {
+            throw refusal("--join=" + settings + " leads to no usable client URL of another member; name one");
+        }
+        requireStartable(config);
+        try (JoinClient client = new JoinClient(settings, config.tls().clients().rules());
+                WebClient peers = BootstrapHttp.toPeers(toPeers)) {
+            Joiner joiner = new Joiner(config, endpoints, client, peers);
+            while (true) {
+                Optional<Membership> joined = joiner.attempt();
+                if (joined.isPresent()) {
+                    return joined.get();
+                }
+                Thread.sleep(PAUSE);
+            }
+        }
+    }
+
+    // Nothing may be removed for a member that then fails to start.
+    private static void requireStartable(ServerConfig config) throws StartFailure {
+        if (config.forceNewCluster()) {
+            throw refusal("--force-new-cluster contradicts --join; remove one of them");
+        }
+        if (!config.addresses().namesPeers()) {
+            throw refusal("the other members need this one's address; set --initial-advertise-peer-urls");
+        }
+        Path wal = config.data().walDir();
+        try {
+            DataDir.check(config.dataDir(), wal);
+            Path log = wal == null ? MemberDir.in(config.dataDir()).resolve("wal") : wal;
+            if (DataDir.holdsLog(log) || DataDir.holdsLog(log.resolve("muster"))) {
+                throw refusal(log + " holds a log, but " + config.dataDir()
+                        + " has no member; mount its disk, or move the log away");
+            }
+        } catch (UnusableDataDir e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Optional<Membership> attempt() throws StartFailure, InterruptedException {
+        Map<String, JoinPlan> plans = new LinkedHashMap<>();
+        List<JoinClient.Declined> failures = new ArrayList<>();
+        for (String endpoint : endpoints) {
+            try {
+                plans.put(endpoint, client.plan(endpoint, self));
+            } catch (JoinClient.Declined e) {
+                failures.add(e);
+            }
+        }
+        Optional<JoinClient.Declined> lasting = failures.stream()
+                .filter(e -> e.conflict || (plans.isEmpty() && !e.temporary))
+                .findFirst();
+        if (lasting.isPresent()) {
+            return refuseIfLasting(String.valueOf(lasting.get().getMessage()));
+        }
+        if (plans.isEmpty()) {
+            return waitBecause(failures.stream().map(Exception::getMessage).collect(Collectors.joining(". ")));
+        }
+        Map.Entry<String, JoinPlan> first = plans.entrySet().iterator().next();
+        if (!plans.values().stream().allMatch(first.getValue()::hasHistoryOf)) {
+            return refuseIfLasting(
+                    plans.keySet()
+                            + " belong to different clusters or histories; stop the members whose data you do not need, or name only the others in --join");
+        }
+        return carryOut(first.getKey(), first.getValue());
+    }
+
+    private Optional<Membership> carryOut(String endpoint, JoinPlan plan) throws StartFailure, InterruptedException {
+        List<PeerProbe> probes = PeerProbe.all(peers, plan.members());
+        List<PeerProbe.Responding> responding = PeerProbe.responding(probes).stream()
+                .filter(found -> found.cluster().clusterId() == plan.clusterId())
+                .toList();
+        if (responding.isEmpty()) {
+            return refuseIfLasting("no member responds on its peer URL "
+                    + probes.stream().map(PeerProbe::describe).toList()
+                    + "; check the network and the --peer-* TLS flags");
+        }
+        RunningCluster running = responding.getFirst().cluster();
+        Optional<String> objection =
+                VersionGuard.objection(running.version(), config.raft().maxClusterVersion());
+        if (objection.isPresent()) {
+            throw refusal(objection.get());
+        }
+        for (MemberInfo old : plan.members()) {
+            if (old.id() != plan.replaces()) {
+                continue;
+            }
+            String member = "member " + old.hexId() + " at " + String.join(",", old.peerUrls());
+            if (responding.stream().anyMatch(found -> old.peerUrls().contains(found.url()))) {
+                return refuseIfLasting(
+                        member + " is running, and has this name or peer URL; stop it, or choose others");
+            }
+            if (!hasLasted(member + " has this name or peer URL, and will be replaced if it stays unreachable for "
+                    + GRACE.toSeconds() + " s")) {
+                return Optional.empty();
+            }
+        }
+        try {
+            Admitted admitted = client.commit(endpoint, new JoinOrder(self, plan));
+            LOG.info(
+                    "added to cluster {} as member {}{}",
+                    Long.toHexString(plan.clusterId()),
+                    Long.toHexString(admitted.id()),
+                    plan.replaces() == 0 ? "" : ", replacing " + Long.toHexString(plan.replaces()));
+            return Optional.of(new Membership(
+                    plan.clusterId(), config.member(admitted.id()), admitted.members(), running.founders()));
+        } catch (JoinClient.Declined e) {
+            return waitBecause(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private Optional<Membership> waitBecause(String reason) {
+        var _ = hasLasted(reason);
+        return Optional.empty();
+    }
+
+    // The cluster may not have noticed yet that a member is gone.
+    private Optional<Membership> refuseIfLasting(String reason) throws StartFailure {
+        if (hasLasted(reason)) {
+            throw refusal(reason);
+        }
+        return Optional.empty();
+    }
+
+    private boolean hasLasted(String reason) {
+        long now = System.nanoTime();
+        boolean changed = !reason.equals(state);
+        if (changed) {
+            state = reason;
+            stateSince = now;
+        }
+        if (changed || now - loggedAt > LOG_INTERVAL.toNanos()) {
+            loggedAt = now;
+            LOG.warn("waiting to join: {}", reason);
+        }
+        return now - stateSince >= GRACE.toNanos();
+    }
+
+    private static StartFailure refusal(String reason) {
+        return new StartFailure("cannot join: " + reason);
+    }
+}

@@ -1,0 +1,99 @@
+package io.muster.keyspace.wire;
+
+import com.fasterxml.jackson.core.JsonParser;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The body of `/muster/doctor`: the cluster's problems as one member sees them.
+///
+/// @param cluster the cluster ID, in hexadecimal
+/// @param history the history ID, in hexadecimal; empty while the member has none
+/// @param quorum whether the member has a quorum
+/// @param clientUrls those of all members
+public record Diagnosis(
+        String cluster, String history, boolean quorum, List<String> clientUrls, List<Problem> findings) {
+    public static final String PATH = "/muster/doctor";
+
+    /// A finding.
+    ///
+    /// @param error false for a warning
+    /// @param check the stable name of the check
+    /// @param member the ID of the affected member; empty for the whole cluster
+    public record Problem(boolean error, String check, String member, String problem, String remedy) {
+        public String severity() {
+            return error ? "error" : "warning";
+        }
+
+        public void writeTo(JsonWriter json) {
+            json.open()
+                    .member("severity", severity())
+                    .member("check", check)
+                    .member("member", member)
+                    .member("problem", problem)
+                    .member("remedy", remedy)
+                    .close();
+        }
+    }
+
+    public byte[] toJson() {
+        return new JsonWriter()
+                .open()
+                .member("cluster", cluster)
+                .member("history", history)
+                .member("quorum")
+                .raw(Boolean.toString(quorum))
+                .member("clientURLs", clientUrls, JsonWriter::string)
+                .member("findings", findings, (json, finding) -> finding.writeTo(json))
+                .close()
+                .toByteArray();
+    }
+
+    /// Reads the result of [#toJson].
+    ///
+    /// @throws MalformedBytesException when the body is something else
+    public static Diagnosis read(byte[] body) {
+        Map<String, String> fields = new HashMap<>();
+        List<String> urls = new ArrayList<>();
+        List<Problem> findings = new ArrayList<>();
+        Json.readObject("diagnosis", body, (json, name) -> {
+            switch (name) {
+                case "clientURLs" -> urls.addAll(Json.list(name, json, Json::string));
+                case "findings" -> findings.addAll(Json.list(name, json, Diagnosis::problem));
+                default -> keep(json, name, fields);
+            }
+        });
+        return new Diagnosis(
+                field(fields, "cluster"),
+                field(fields, "history"),
+                field(fields, "quorum").equals("true"),
+                urls,
+                findings);
+    }
+
+    private static Problem problem(JsonParser object) throws IOException {
+        Map<String, String> fields = new HashMap<>();
+        Json.members("finding", object, (json, name) -> keep(json, name, fields));
+        return new Problem(
+                !field(fields, "severity").equals("warning"),
+                field(fields, "check"),
+                field(fields, "member"),
+                field(fields, "problem"),
+                field(fields, "remedy"));
+    }
+
+    private static void keep(JsonParser json, String name, Map<String, String> fields) throws IOException {
+        fields.put(name, json.getText());
+        json.skipChildren();
+    }
+
+    private static String field(Map<String, String> fields, String name) {
+        String value = fields.get(name);
+        if (value == null) {
+            throw new MalformedBytesException(name + " is missing");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,219 @@
+package io.muster.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.muster.bench.Image;
+import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Types the runbooks of `docs/recovery.md` as printed, with the mistakes that operators make.
+class RunbooksIT {
+    private static final String PEER_TLS =
+            " --peer-cert-file member.crt --peer-key-file member.key --peer-trusted-ca-file ca.crt";
+
+    private final Path directory;
+    private final RunbookCluster cluster;
+    private final List<RunbookMachine> all;
+    private final RunbookMachine m1;
+    private final RunbookMachine m2;
+    private final RunbookMachine m3;
+    private final RunbookMachine twin;
+
+    RunbooksIT(@TempDir Path directory) throws UnusableTls {
+        this.directory = directory;
+        cluster = new RunbookCluster(directory);
+        all = cluster.machines;
+        m1 = all.get(0);
+        m2 = all.get(1);
+        m3 = all.get(2);
+        twin = new RunbookMachine("twin", directory);
+    }
+
+    @AfterEach
+    void stop() {
+        twin.kill();
+        cluster.close();
+    }
+
+    @Test
+    void replacesAMember() throws IOException {
+        String doctor = printed("Diagnose").getFirst();
+        String join = printed("Replace a member").getFirst();
+        cluster.bootstrap("etcd --join auto");
+        assertTrue(cluster.v2(m1, "GET", "/metrics", "")
+                .body()
+                .contains("muster_certificate_expiration_timestamp_seconds{flag=\"cert-file\"}"));
+        JsonNode before = cluster.members(m1);
+
+        // The disk is only unmounted.
+        m3.kill();
+        m3.type("mv m3 unmounted");
+        m1.assertFails(doctor, "error: member m3 is unreachable");
+        twin.settings.putAll(Map.of("ETCD_NAME", "m2", "CLIENT_URLS", m1.clientUrl()));
+        twin.start(join);
+        m3.assertFails(
+                "ETCD_JOIN_USER=root:wrong " + join, "cannot join: " + m1.clientUrl() + ": insufficient credentials");
+        twin.awaitExit("is running, and has the name m2");
+        assertEquals(before, cluster.members(m1));
+        m3.start(join);
+        cluster.write(m1);
+        cluster.assertIntact(all);
+        assertNotEquals(before, cluster.members(m1));
+        Command healthy = Eventually.await(
+                "no errors", Duration.ofMinutes(1), () -> m1.run(doctor + " -o json"), done -> done.exitCode() == 0);
+        assertTrue(
+                healthy.output().contains("\"severity\":\"warning\",\"check\":\"peer-cert-file\""), healthy.output());
+
+        m3.loseDisk();
+        m3.type("mv unmounted m3");
+        m3.start(join);
+        m3.awaitExit("permanently removed");
+        assertTrue(Files.exists(m3.dataDir().resolve("member/identity")));
+
+        // Two machines join under one name.
+        m3.loseDisk();
+        twin.settings.put("ETCD_NAME", "m3");
+        m3.start("etcd --join auto");
+        twin.start(join);
+        cluster.write(m2);
+        Eventually.await(
+                "one to give up",
+                Duration.ofMinutes(3),
+                () -> !m3.member().isAlive() || !twin.member().isAlive());
+        cluster.assertIntact(List.of(m1, m2, twin.member().isAlive() ? twin : m3));
+    }
+
+    @Test
+    void recoversFromQuorumLoss() throws IOException {
+        List<String> steps = printed("Recover from quorum loss");
+        cluster.bootstrap("etcd");
+        m1.assertFails(steps.get(1), "in use by a running member");
+        m1.kill();
+        m1.assertFails(steps.get(1), "cannot tell whether a member runs");
+        m1.assertFails(steps.get(1) + PEER_TLS, " instead");
+        m2.kill();
+        m3.assertFails(printed("Diagnose").getFirst(), "etcdctl recover --data-dir");
+        m3.kill();
+        String files = m1.type("find m1 -type f | sort | xargs cksum");
+        assertTrue(m1.type(steps.get(0)).contains("last entry:  term "));
+        assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
+
+        // It is repeated on one survivor, and also run on a second.
+        m1.type(steps.get(1));
+        m1.type(steps.get(1));
+        m2.type(steps.get(1));
+        m1.type("etcdctl recover --data-dir \"$(ls -d m1/backup-* | head -n 1)\" | grep 'v3 revision: 1[0-9]$'");
+        m2.start("etcd");
+        cluster.assertIntact(List.of(m2));
+        cluster.v2(m2, "PUT", "/v2/keys/load/other-history?value=1", "");
+        m2.kill();
+        m1.start("etcd");
+        cluster.write(m1);
+
+        // A lost member comes back.
+        m3.start("etcd");
+        m3.awaitExit("permanently removed");
+        m3.loseDisk();
+        m2.start("etcd");
+        cluster.v2(m2, "GET", "/health", "");
+        m3.start(steps.get(2));
+        m1.assertFails(printed("Diagnose").getFirst(), "different clusters or histories");
+        m3.awaitExit("different clusters or histories");
+        cluster.assertIntact(List.of(m1));
+
+        m2.loseDisk();
+        m2.start(steps.get(2));
+        m3.start(steps.get(2));
+        cluster.write(m1);
+        cluster.assertIntact(all);
+    }
+
+    @Test
+    void restoresAScheduledBackup() throws IOException {
+        String restore = printed("Restore a snapshot").getFirst();
+        String backUp = "MUSTER_BACKUP_DIR=saved MUSTER_BACKUP_KEEP=2 ETCDCTL_ENDPOINTS=" + m1.clientUrl() + " sh '"
+                + Image.current().program("etcd").resolveSibling("../launch/backup.sh") + "'";
+        cluster.bootstrap("etcd");
+        m1.type("mkdir saved && cd saved && touch mine.db muster-20200101T000000Z.db muster-20200102T000000Z.db");
+        m1.assertFails("ETCDCTL_USER=root:wrong " + backUp, "authentication failed");
+        assertEquals(3, m1.type("ls saved").lines().count());
+        m1.type(backUp);
+        List<String> saved = m1.type("ls saved").lines().toList();
+        assertLinesMatch(List.of("mine.db", "muster-20200102T000000Z.db", "muster-.*Z.db"), saved);
+        Files.copy(directory.resolve("saved").resolve(saved.getLast()), directory.resolve("keys.db"));
+        cluster.v2(m1, "DELETE", "/v2/keys/load?recursive=true", "");
+
+        m1.assertFails(restore, "in use by a running member");
+        all.forEach(RunbookMachine::kill);
+        m3.loseDisk();
+        all.forEach(machine -> machine.type(restore));
+        m1.type("test -f m1/backup-*/member/identity");
+        all.forEach(machine -> machine.start("etcd"));
+        cluster.write(m2);
+        cluster.assertIntact(all);
+    }
+
+    @Test
+    void changesAllAddresses() throws IOException {
+        String readdress = printed("Change all addresses").getFirst();
+        cluster.bootstrap("etcd");
+        Set<String> ids = Set.copyOf(cluster.members(m1).findValuesAsText("id"));
+        all.forEach(RunbookMachine::kill);
+        // Two members swap their addresses.
+        int port = m1.port();
+        m1.moveTo(m2.port());
+        m2.moveTo(port);
+        m3.moveTo(Ports.free(2));
+        cluster.publishUrls();
+        m1.assertFails("etcdctl readdress --data-dir m1 m9=" + m1.peerUrl(), "no member has the name 'm9'");
+        m1.assertFails("etcdctl readdress --data-dir m1 m1=" + m1.peerUrl(), "would be used twice");
+
+        // Two machines get a list with a wrong URL for m3, and only m3 corrects it.
+        String wrong = cluster.peers().replace(m3.peerUrl(), twin.peerUrl());
+        m1.settings.put("NEW_PEERS", wrong);
+        m3.settings.put("NEW_PEERS", wrong);
+        all.forEach(machine -> machine.type(readdress));
+        m3.assertFails("etcd", "run etcdctl readdress again");
+        cluster.publishUrls();
+        m3.type(readdress);
+        all.forEach(machine -> machine.start("etcd"));
+        cluster.write(m3);
+        Eventually.await("the new URLs to be committed", Duration.ofMinutes(2), () -> all.stream()
+                .noneMatch(machine -> Files.exists(machine.dataDir().resolve("member/addresses"))));
+
+        all.forEach(RunbookMachine::kill);
+        all.forEach(machine -> machine.start("etcd"));
+        cluster.assertIntact(all);
+        assertEquals(ids, Set.copyOf(cluster.members(m1).findValuesAsText("id")));
+    }
+
+    private static List<String> printed(String heading) throws IOException {
+        String section = Stream.of(
+                        Files.readString(Path.of("../docs/recovery.md")).split("\n## ", -1))
+                .filter(text -> text.startsWith(heading + "\n"))
+                .findFirst()
+                .orElseThrow();
+        return Pattern.compile("```(.*?)```", Pattern.DOTALL)
+                .matcher(section)
+                .results()
+                .map(block -> block.group(1).strip())
+                .toList();
+    }
+}
