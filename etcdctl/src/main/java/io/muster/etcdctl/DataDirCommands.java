@@ -94,7 +94,8 @@ final class DataDirCommands {
     ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump)
             throws CommandFailure {
         try {
-            begin(cluster, to, file.image(), file.v3().orElse(null), bump);
+            if (replace) { NewCluster.prepareReplacement(to.data()); }
+begin(cluster, to, file.image(), file.v3().orElse(null), bump);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -109,7 +110,7 @@ final class DataDirCommands {
         try {
             // Before the conversion, which may take minutes.
             if (replace) {
-                StoppedDir.of(to.data()).close();
+                NewCluster.prepareReplacement(to.data());
             } else {
                 NewCluster.requireUnused(to.data(), to.wal());
             }
@@ -135,12 +136,7 @@ final class DataDirCommands {
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
         V3Dump store = v3 == null ? null : v3.bumpedBy(bump.orElse(0));
         if (replace) {
-            try (StoppedDir stopped = StoppedDir.of(to.data());
-                    Scratch made = Scratch.in(to.data())) {
-                cluster.begin(made.directory(), null, bumped, store);
-                stopped.replace(made.directory(), to.wal(), Instant.now())
-                        .forEach(backup -> terminal.printLine("The previous data is in " + backup));
-            }
+            cluster.replace(to.data(), to.wal(), bumped, store, Instant.now()).forEach(backup -> terminal.printLine("The previous data is in " + backup));
         } else {
             cluster.begin(to.data(), to.wal(), bumped, store);
         }

@@ -1,5 +1,7 @@
 package io.muster.etcdctl;
 
+import java.util.stream.Stream;
+
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.Endpoint;
@@ -58,9 +60,7 @@ final class DoctorCommand {
                 .toList();
         views.putAll(views(visit(learned)));
         views.values().removeIf(view -> !clusters.contains(view.cluster()));
-        List<Problem> findings = views.isEmpty()
-                ? visits.stream().map(DoctorCommand::unreachable).toList()
-                : merge(views);
+        List<Problem> findings = Stream.concat(visits.stream().filter(visit -> visit.diagnosis() == null).map(DoctorCommand::unreachable), merge(views).stream()).toList();
         long errors = findings.stream().filter(Problem::error).count();
         print(findings, errors, format);
         return errors == 0 ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
@@ -117,7 +117,8 @@ final class DoctorCommand {
                             finding,
                             (first, second) -> first.error() ? first : second));
         });
-        return merged.values().stream()
+        // One side's advice to replace the other's members could discard the only real data.
+return merged.values().stream().filter(finding -> !merged.containsKey("histories") || !finding.check().equals("member-down"))
                 .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
     }

@@ -53,11 +53,11 @@ final class RecoveryCommands {
     }
 
     ExitCode recover() throws CommandFailure, InterruptedException {
-        ClientTls tls = peerTls();
+        TlsFiles tls = peerTls();
         try (var recovery = new QuorumRecovery(dataDir, path(RecoveryVerbs.WAL_DIR))) {
             terminal.printError("Reading a temporary copy of " + dataDir);
             QuorumRecovery.Reach reach = recovery.inspect();
-            report(reach);
+            reach.report().forEach(terminal::printLine);
             Optional<String> objection = QuorumRecovery.objection(
                     reach, tls, List.of(line.text(RecoveryVerbs.ASSUME_LOST).split(",", -1)));
             if (objection.isPresent()) {
@@ -65,7 +65,7 @@ final class RecoveryCommands {
             }
             if (!line.isSet(RecoveryVerbs.YES)) {
                 terminal.printLine(
-                        "Nothing was changed. Add --yes on one survivor only: that with the highest term, then the highest index.");
+                        "Nothing was changed. Add --yes on one survivor only: within one history, that with the" + " highest term, then the highest index. Different histories hold unrelated data.");
                 return ExitCode.OK;
             }
             terminal.printError("Backing up " + dataDir);
@@ -74,41 +74,18 @@ final class RecoveryCommands {
             terminal.printLine(
                     "Recovered. Start this member, then start the others with --join and empty data directories.");
             return ExitCode.OK;
-        } catch (IOException | UncheckedIOException | UnusableDataDir e) {
+        } catch (UnusableTls e) { throw SnapshotCommands.fault(e.line()); } catch (IOException | UncheckedIOException | UnusableDataDir e) {
             throw SnapshotCommands.fault(Reason.of(e));
         }
     }
 
-    private void report(QuorumRecovery.Reach reach) {
-        terminal.printLine("member:      " + Long.toHexString(reach.identity().memberId()) + " of cluster "
-                + Long.toHexString(reach.identity().clusterId()));
-        terminal.printLine("last entry:  term " + reach.log().term() + ", index "
-                + reach.log().index());
-        terminal.printLine("last write:  " + reach.lastWrite());
-        terminal.printLine("v2 index:    " + reach.v2Index());
-        terminal.printLine("v3 revision: " + (reach.v3Revision() == 0 ? "none" : reach.v3Revision()));
-        for (MemberInfo other : reach.others()) {
-            terminal.printLine("removes:     " + (other.hexId() + " " + other.name()).strip() + " at "
-                    + String.join(",", other.peerUrls()));
-        }
-        terminal.printLine("may be lost: every write that the other members acknowledged after " + reach.lastWrite());
-        if (reach.log().lacking()) {
-            terminal.printLine(
-                    "Warning: this member was still catching up; a snapshot or another survivor may have much more.");
-        }
-    }
-
-    private ClientTls peerTls() throws CommandFailure {
+    private TlsFiles peerTls() throws CommandFailure {
         Path certificate = path(RecoveryVerbs.PEER_CERT);
         Path key = path(RecoveryVerbs.PEER_KEY);
         if ((certificate == null) != (key == null)) {
             throw SnapshotCommands.fault("--peer-cert-file and --peer-key-file go together; set both or none");
         }
-        try {
-            return ClientTls.of(new TlsFiles(certificate, key, path(RecoveryVerbs.PEER_CA)));
-        } catch (UnusableTls e) {
-            throw SnapshotCommands.fault(e.line());
-        }
+        return new TlsFiles(certificate, key, path(RecoveryVerbs.PEER_CA));
     }
 
     private @Nullable Path path(Flag flag) {

@@ -98,7 +98,7 @@ final class NewHistoryCheck {
         if (!running.isEmpty()) {
             throw new StartFailure("this member belongs to another history than its cluster: it was restored from a"
                     + " snapshot, but has already run with the members running on " + describe(running)
-                    + ". To keep their data, remove this member (etcdctl member remove) and add it again with an"
+                    + ". To keep their data, start this member with --join and an"
                     + " empty data directory. To restore the snapshot, stop all members first and restore each from"
                     + " the same file");
         }

@@ -74,7 +74,7 @@ class ResumedMemberTest {
                 "data directory " + data + " belongs to member "
                         + CLUSTER.members().getFirst().hexId() + ", but http://h2:1 is the address of member "
                         + CLUSTER.members().get(1).hexId()
-                        + "; choose that member's --data-dir, or remove it from the cluster and add it again",
+                        + "; choose that member's --data-dir, or run etcdctl readdress if the addresses have changed",
                 refusal.getMessage());
     }
 

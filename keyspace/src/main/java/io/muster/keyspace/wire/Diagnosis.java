@@ -3,7 +3,7 @@ package io.muster.keyspace.wire;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.TreeMap;
 import java.util.List;
 import java.util.Map;
 
@@ -55,7 +55,7 @@ public record Diagnosis(
     ///
     /// @throws MalformedBytesException when the body is something else
     public static Diagnosis read(byte[] body) {
-        Map<String, String> fields = new HashMap<>();
+        Map<String, String> fields = new TreeMap<>();
         List<String> urls = new ArrayList<>();
         List<Problem> findings = new ArrayList<>();
         Json.readObject("diagnosis", body, (json, name) -> {
@@ -74,7 +74,7 @@ public record Diagnosis(
     }
 
     private static Problem problem(JsonParser object) throws IOException {
-        Map<String, String> fields = new HashMap<>();
+        Map<String, String> fields = new TreeMap<>();
         Json.members("finding", object, (json, name) -> keep(json, name, fields));
         return new Problem(
                 !field(fields, "severity").equals("warning"),

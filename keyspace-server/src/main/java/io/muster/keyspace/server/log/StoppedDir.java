@@ -51,7 +51,10 @@ public final class StoppedDir implements AutoCloseable {
 
     // The member could not open files that another user has created.
     private static void requireOwn(Path dataDir) throws IOException {
-        Path member = MemberDir.of(dataDir);
+        if (Files.exists(dataDir.resolve("identity")) && !Files.exists(dataDir.resolve("lock")) && dataDir.toRealPath().endsWith("member")) {
+throw new UnusableDataDir(dataDir + " is inside a data directory; use --data-dir " + dataDir.toRealPath().getParent());
+}
+Path member = MemberDir.of(dataDir);
         Path owned = Files.exists(member) ? member : dataDir;
         Path process = Path.of("/proc/self");
         if (Files.exists(owned)
@@ -77,15 +80,13 @@ public final class StoppedDir implements AutoCloseable {
                 Objects.requireNonNull(MemberDir.identity(home).orElseThrow().getParent()));
     }
 
-    /// A temporary data directory with a copy of the member and its log.
-    public Scratch copy(@Nullable Path walDir) throws IOException {
-        for (Path file : list(dataDir)) {
-            // left by a command that was killed
-            if (file.getFileName().toString().startsWith(Scratch.PREFIX)) {
-                Directories.delete(file);
-            }
-        }
-        Scratch copy = Scratch.in(dataDir);
+    /// Deletes the temporary files of commands that were killed.
+public void deleteLeftovers() throws IOException {
+for (Path file : list(dataDir)) { if (file.getFileName().toString().startsWith(Scratch.PREFIX)) { Directories.delete(file); } }
+}
+
+/// A temporary data directory with a copy of the member and its log.
+public Scratch copy(@Nullable Path walDir) throws IOException { deleteLeftovers(); Scratch copy = Scratch.in(dataDir);
         try {
             DataDirCopy.make(dataDir, walDir, copy.directory(), true);
             for (String name : FACTS) {
@@ -115,8 +116,8 @@ public final class StoppedDir implements AutoCloseable {
         return backup;
     }
 
-    /// Moves the present data into a backup directory, and puts another member in its place. That member arrives last,
-    /// so an interruption leaves no mixture of both.
+    /// Moves the present data into a backup directory, and puts another member in its place. That member arrives
+    /// last, so an interruption leaves no mixture of both.
     ///
     /// @param made a data directory on the same file system, with its log inside
     /// @return the directories that hold the previous files
@@ -130,23 +131,26 @@ public final class StoppedDir implements AutoCloseable {
             throw new UnusableDataDir(dataDir + " has the layout of an earlier release, or --wal-dir is inside "
                     + member + "; move the directory away, and restore without --replace");
         }
-        if (walDir != null) {
-            Directories.checkWritable(walDir);
+        LogLocation.checkReplaceable(dataDir, walDir);
+if (walDir != null) { Directories.checkWritable(walDir);
             FilePermissions.makeDirectory(walDir);
         }
         List<Path> backups = new ArrayList<>();
         // etcd's files go first, or an interruption would bring their outdated data back.
-        setAside(List.of(member, dataDir.resolve("muster")), dataDir.resolve(backupName(now)))
+        setAside(List.of(member, dataDir.resolve("muster"), dataDir.resolve("proxy")), dataDir.resolve(backupName(now)))
                 .ifPresent(backups::add);
         if (walDir != null) {
             List<Path> old = list(walDir).stream()
-                    .filter(file -> file.getFileName().toString().matches("muster|.*\\.(log|wal|tmp)"))
+                    .filter(file -> file.getFileName().toString().matches("muster|[-\\p{XDigit}]{16,}\\.(log|wal)"))
                     .toList();
             setAside(old, walDir.resolve(backupName(now))).ifPresent(backups::add);
             for (Path file : list(MemberDir.in(made).resolve("wal"))) {
                 DataDir.force(Files.move(file, walDir.resolve(file.getFileName())));
             }
             DataDir.force(walDir);
+LogLocation.save(MemberDir.in(made), walDir);
+Files.delete(MemberDir.in(made).resolve("checksums"));
+DirectoryChecksums.write(MemberDir.in(made), walDir);
         }
         new MemberDir.Move(MemberDir.in(made), member).perform();
         return backups;

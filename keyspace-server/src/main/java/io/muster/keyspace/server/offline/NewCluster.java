@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.offline;
 
+import java.time.Instant;
+import io.muster.keyspace.server.log.StoppedDir;
+
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
@@ -123,7 +126,18 @@ public final class NewCluster {
         }
     }
 
-    /// Fails as [#begin] would if there is data already.
+    /// Like [#begin], but in place of a stopped member. Returns the directories that keep its files.
+public List<Path> replace(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3, Instant now) throws IOException {
+try (StoppedDir stopped = StoppedDir.of(dataDir); Scratch made = Scratch.in(dataDir)) {
+begin(made.directory(), null, image, v3);
+return stopped.replace(made.directory(), walDir, now);
+}
+}
+
+/// Fails as [#replace] would if the member runs, and frees the space of earlier attempts.
+public static void prepareReplacement(Path dataDir) throws IOException { try (StoppedDir stopped = StoppedDir.of(dataDir)) { stopped.deleteLeftovers(); } }
+
+/// Fails as [#begin] would if there is data already.
     public static void requireUnused(Path dataDir, @Nullable Path walDir) throws IOException {
         if (DataDir.isOurs(dataDir) || !files(MemberDir.in(dataDir), 3).isEmpty()) {
             throw exists(dataDir);

@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.offline;
 
+import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.tls.UnusableTls;
+
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.BootstrapHttp;
 import io.muster.keyspace.server.bootstrap.PeerProbe;
@@ -45,7 +48,20 @@ public final class QuorumRecovery implements AutoCloseable {
             Instant lastWrite,
             long v2Index,
             long v3Revision,
-            List<MemberInfo> others) {}
+            List<MemberInfo> others) {
+/// The lines by which an operator compares survivors.
+public List<String> report() {
+List<String> lines = new ArrayList<>(List.of(
+"member:      " + Long.toHexString(identity.memberId()) + " of cluster " + Long.toHexString(identity.clusterId()),
+"belongs to:  " + log.history().describe(),
+"last entry:  term " + log.term() + ", index " + log.index() + ", at " + lastWrite,
+"v2 index:    " + v2Index, "v3 revision: " + (v3Revision == 0 ? "none" : v3Revision)));
+others.forEach(other -> lines.add("removes:     " + (other.hexId() + " " + other.name()).strip() + " at " + String.join(",", other.peerUrls())));
+lines.add("may be lost: every write that the other members acknowledged after that entry, or after an earlier recovery's last entry");
+if (log.lacking()) { lines.add("Warning: this member was still catching up; another copy may have much more."); }
+return lines;
+}
+}
 
     /// Locks the directory.
     ///
@@ -83,7 +99,10 @@ public final class QuorumRecovery implements AutoCloseable {
     }
 
     private List<MemberInfo> others(MemberIdentity identity, StoreImage image) {
-        Map<Long, MemberInfo> others = new LinkedHashMap<>();
+        if (image.members().removed().contains(identity.memberId())) {
+throw new UnusableDataDir("the member in " + dataDir + " was removed from its cluster; recover from another survivor, or copy its data with etcdctl backup");
+}
+Map<Long, MemberInfo> others = new LinkedHashMap<>();
         Stream.concat(
                         image.members().present().values().stream(),
                         PendingAddresses.read(dataDir).applyTo(identity).members().stream())
@@ -105,11 +124,10 @@ public final class QuorumRecovery implements AutoCloseable {
     /// Why the recovery could create a second cluster beside a working one; empty if nothing suggests that.
     ///
     /// @param assumeLost peer URLs that count as lost although something accepts connections there
-    public static Optional<String> objection(Reach reach, ClientTls tls, List<String> assumeLost)
-            throws InterruptedException {
+    public static Optional<String> objection(Reach reach, TlsFiles tls, List<String> assumeLost) throws InterruptedException, UnusableTls {
         long self = reach.identity().memberId();
         List<PeerProbe> probes;
-        try (WebClient http = BootstrapHttp.toPeers(tls)) {
+        try (WebClient http = BootstrapHttp.toPeers(ClientTls.of(tls))) {
             probes = PeerProbe.all(http, reach.others());
         }
         List<PeerProbe.Responding> running = PeerProbe.responding(probes).stream()

@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.offline;
 
+import java.net.URI;
+import io.muster.keyspace.server.webclient.Authority;
+
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.PeerUrl;
 import io.muster.keyspace.server.log.MemberIdentity;
@@ -62,12 +65,13 @@ public final class Readdress {
                     .toList();
             if (named.size() != 1) {
                 throw new IllegalArgumentException((named.isEmpty() ? "no member has" : "several members have")
-                        + " the name '" + parts[0] + "'; use a name or an ID of: "
+                        + " the name '" + parts[0] + "'; omit members that joined after this one stopped, and use a name or an ID of: "
                         + members.stream()
                                 .map(member -> (member.name() + " " + member.hexId()).strip() + " " + member.peerUrls())
                                 .collect(Collectors.joining(", ")));
             }
-            urls.computeIfAbsent(named.getFirst().id(), _ -> new ArrayList<>()).add(PeerUrl.check(parts[1]));
+            if (Authority.of(URI.create(PeerUrl.check(parts[1]))).orElseThrow().port() > 65_535) { throw new IllegalArgumentException("'" + item + "' has an invalid port; use one up to 65535"); }
+urls.computeIfAbsent(named.getFirst().id(), _ -> new ArrayList<>()).add(parts[1]);
         }
         return urls;
     }

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.raft;
 
+import io.muster.keyspace.server.log.History;
+
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.FileDisk;
@@ -53,26 +55,25 @@ public final class StoredState {
         }
     }
 
-    /// The end of a log. Of two logs, the one with the higher term, or else the higher index, reaches further.
+    /// The end of a log. Within one history, a higher term, or else a higher index, reaches further.
     ///
     /// @param lacking whether the member was still receiving the log
-    public record LogEnd(long term, long index, boolean lacking) {}
+    public record LogEnd(long term, long index, boolean lacking, History history) {}
 
     /// The end of the log in a copy of a data directory.
     public static LogEnd end(Path dataDir, MemberIdentity identity) {
         try (Storage storage = open(dataDir, null, identity)) {
-            Storage.Recovered log = storage.recovered();
+            Storage.Recovered log = storage.recovered(); History history = storage.history().orElse(History.INHERITED);
             return log.entries().isEmpty()
                     ? new LogEnd(
                             log.snapshot()
                                     .map(snapshot -> snapshot.meta().term())
                                     .orElse(0L),
                             log.entriesAfter(),
-                            log.lacking())
-                    : new LogEnd(
+                            log.lacking(), history) : new LogEnd(
                             log.entries().getLast().term(),
                             log.entries().getLast().index(),
-                            log.lacking());
+                            log.lacking(), history);
         }
     }
 
