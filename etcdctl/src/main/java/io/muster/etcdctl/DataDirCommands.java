@@ -2,8 +2,6 @@ package io.muster.etcdctl;
 
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.log.Scratch;
-import io.muster.keyspace.server.log.StoppedDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.server.offline.BoltSnapshot;
@@ -94,8 +92,10 @@ final class DataDirCommands {
     ExitCode restore(NewCluster cluster, DataDirPaths to, SnapshotFile.Content file, OptionalLong bump)
             throws CommandFailure {
         try {
-            if (replace) { NewCluster.prepareReplacement(to.data()); }
-begin(cluster, to, file.image(), file.v3().orElse(null), bump);
+            if (replace) {
+                NewCluster.prepareReplacement(to.data());
+            }
+            begin(cluster, to, file.image(), file.v3().orElse(null), bump);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -136,7 +136,8 @@ begin(cluster, to, file.image(), file.v3().orElse(null), bump);
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
         V3Dump store = v3 == null ? null : v3.bumpedBy(bump.orElse(0));
         if (replace) {
-            cluster.replace(to.data(), to.wal(), bumped, store, Instant.now()).forEach(backup -> terminal.printLine("The previous data is in " + backup));
+            cluster.replace(to.data(), to.wal(), bumped, store, Instant.now())
+                    .forEach(backup -> terminal.printLine("The previous data is in " + backup));
         } else {
             cluster.begin(to.data(), to.wal(), bumped, store);
         }

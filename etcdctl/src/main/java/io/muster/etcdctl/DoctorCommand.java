@@ -1,7 +1,5 @@
 package io.muster.etcdctl;
 
-import java.util.stream.Stream;
-
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.Endpoint;
@@ -26,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The command `doctor`. It merges the findings of all members that it reaches, because each sees only its own links.
@@ -60,7 +59,12 @@ final class DoctorCommand {
                 .toList();
         views.putAll(views(visit(learned)));
         views.values().removeIf(view -> !clusters.contains(view.cluster()));
-        List<Problem> findings = Stream.concat(visits.stream().filter(visit -> visit.diagnosis() == null).map(DoctorCommand::unreachable), merge(views).stream()).toList();
+        List<Problem> findings = Stream.concat(
+                        visits.stream()
+                                .filter(visit -> visit.diagnosis() == null)
+                                .map(DoctorCommand::unreachable),
+                        merge(views).stream())
+                .toList();
         long errors = findings.stream().filter(Problem::error).count();
         print(findings, errors, format);
         return errors == 0 ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
@@ -118,7 +122,9 @@ final class DoctorCommand {
                             (first, second) -> first.error() ? first : second));
         });
         // One side's advice to replace the other's members could discard the only real data.
-return merged.values().stream().filter(finding -> !merged.containsKey("histories") || !finding.check().equals("member-down"))
+        return merged.values().stream()
+                .filter(finding ->
+                        !merged.containsKey("histories") || !finding.check().equals("member-down"))
                 .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
     }

@@ -9,7 +9,6 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.offline.QuorumRecovery;
 import io.muster.keyspace.server.offline.Readdress;
 import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.ClientTls;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
@@ -65,7 +64,8 @@ final class RecoveryCommands {
             }
             if (!line.isSet(RecoveryVerbs.YES)) {
                 terminal.printLine(
-                        "Nothing was changed. Add --yes on one survivor only: within one history, that with the" + " highest term, then the highest index. Different histories hold unrelated data.");
+                        "Nothing was changed. Add --yes on one survivor only: within one history, that with the"
+                                + " highest term, then the highest index. Different histories hold unrelated data.");
                 return ExitCode.OK;
             }
             terminal.printError("Backing up " + dataDir);
@@ -74,7 +74,9 @@ final class RecoveryCommands {
             terminal.printLine(
                     "Recovered. Start this member, then start the others with --join and empty data directories.");
             return ExitCode.OK;
-        } catch (UnusableTls e) { throw SnapshotCommands.fault(e.line()); } catch (IOException | UncheckedIOException | UnusableDataDir e) {
+        } catch (UnusableTls e) {
+            throw SnapshotCommands.fault(e.line());
+        } catch (IOException | UncheckedIOException | UnusableDataDir e) {
             throw SnapshotCommands.fault(Reason.of(e));
         }
     }

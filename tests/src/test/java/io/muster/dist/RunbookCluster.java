@@ -36,7 +36,7 @@ final class RunbookCluster implements AutoCloseable {
     RunbookCluster(Path directory) throws UnusableTls {
         TestAuthority ca = new TestAuthority("ca");
         ca.write(directory.resolve("ca.crt"));
-        ca.issue("member", "EC", Instant.now().plus(Duration.ofDays(3)))
+        ca.issue("member", "EC", Instant.now().plus(Duration.ofDays(1)))
                 .write(directory.resolve("member.crt"), directory.resolve("member.key"), true);
         http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)

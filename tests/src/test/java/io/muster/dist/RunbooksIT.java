@@ -114,7 +114,7 @@ class RunbooksIT {
         String files = m1.type("find m1 -type f | sort | xargs cksum");
         assertTrue(m1.type(steps.get(0)).contains("last entry:  term "));
         m1.assertFails("etcdctl recover --data-dir m1/member --yes", "is inside a data directory");
-assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
+        assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
 
         // It is repeated on one survivor, and also run on a second.
         m1.type(steps.get(1));
@@ -151,7 +151,10 @@ assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
         String restore = printed("Restore a snapshot").getFirst();
         String backUp = "MUSTER_BACKUP_DIR=saved MUSTER_BACKUP_KEEP=2 ETCDCTL_ENDPOINTS=" + m1.clientUrl() + " sh '"
                 + Image.current().program("etcd").resolveSibling("../launch/backup.sh") + "'";
-        m2.type("mkdir -p wal/lost+found"); m2.settings.put("ETCD_WAL_DIR", "wal"); cluster.bootstrap("etcd"); m1.type("mkdir saved && cd saved && touch mine.db muster-20200101T000000Z.db muster-20200102T000000Z.db");
+        m2.type("mkdir -p wal/lost+found");
+        m2.settings.put("ETCD_WAL_DIR", "wal");
+        cluster.bootstrap("etcd");
+        m1.type("mkdir saved && cd saved && touch mine.db muster-20200101T000000Z.db muster-20200102T000000Z.db");
         m1.assertFails("ETCDCTL_USER=root:wrong " + backUp, "authentication failed");
         assertEquals(3, m1.type("ls saved").lines().count());
         m1.type(backUp);
@@ -164,8 +167,11 @@ assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
         all.forEach(RunbookMachine::kill);
         m3.loseDisk();
         m2.assertFails(restore, "pass the member's --wal-dir");
-m3.assertFails(restore + " --wal-dir wal", "holds a log that");
-m1.type(restore); m2.type(restore + " --wal-dir wal"); m2.type(restore + " --wal-dir wal"); m3.type(restore);
+        m3.assertFails(restore + " --wal-dir wal", "holds a log that");
+        m1.type(restore);
+        m2.type(restore + " --wal-dir wal");
+        m2.type(restore + " --wal-dir wal");
+        m3.type(restore);
         m1.type("test -f m1/backup-*/member/identity");
         all.forEach(machine -> machine.start("etcd"));
         cluster.write(m2);

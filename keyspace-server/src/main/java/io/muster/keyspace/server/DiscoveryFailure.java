@@ -14,9 +14,11 @@ final class DiscoveryFailure {
 
     static StartFailure of(ServerConfig config, ClusterSource.Discovery discovered, JoinResult.Refused refused) {
         if (refused.reason() == JoinResult.Reason.DUPLICATE_ID && config.join().isPresent()) {
-return new StartFailure("cannot join: this member has registered with " + discovered.url() + " before, and no other member responds; start it again once they run. Use a new token only if the cluster never formed");
-}
-List<String> lines = new ArrayList<>(List.of(headline(refused)));
+            return new StartFailure(
+                    "cannot join: this member has registered with " + discovered.url()
+                            + " before, and no other member responds; start it again once they run. Use a new token only if the cluster never formed");
+        }
+        List<String> lines = new ArrayList<>(List.of(headline(refused)));
         lines.addAll(
                 switch (refused.reason()) {
                     case DUPLICATE_ID ->

@@ -213,7 +213,9 @@ public final class KeyspaceServer implements RunningServer {
         log().error("the member has been permanently removed from the cluster");
         log().info("the data-dir used by this member must be removed.");
         if (member.members().stream().anyMatch(listed -> listed.id() == member.id())) {
-            log().warn("unless this member was removed or replaced on purpose, keep a copy of its data-dir: after" + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has." + " To rejoin, start with --join and an empty data-dir");
+            log().warn("unless this member was removed or replaced on purpose, keep a copy of its data-dir: after"
+                    + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has."
+                    + " To rejoin, start with --join and an empty data-dir");
         }
         close();
     }

@@ -3,9 +3,9 @@ package io.muster.keyspace.wire;
 import com.fasterxml.jackson.core.JsonParser;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.TreeMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// The body of `/muster/doctor`: the cluster's problems as one member sees them.
 ///

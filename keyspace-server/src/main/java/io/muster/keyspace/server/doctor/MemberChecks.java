@@ -71,12 +71,18 @@ final class MemberChecks {
                     "member-down",
                     "is reachable from only some members",
                     "check the network and the peer certificates: curl "
-                            + member.info().peerUrls().getFirst() + "/version from each member. If its address has changed: etcdctl member update " + member.info().hexId() + " URL");
+                            + member.info().peerUrls().getFirst()
+                            + "/version from each member. If its address has changed: etcdctl member update "
+                            + member.info().hexId() + " URL");
         } else if (member.info().name().isEmpty()) {
             error(
                     "member-down",
                     "has never started at " + peerUrls,
-                    "start it" + (cluster.quorum() ? " with " + join() + ". If that URL is wrong: etcdctl member update " + member.info().hexId() + " URL. To retire it: " + remove : ""));
+                    "start it"
+                            + (cluster.quorum()
+                                    ? " with " + join() + ". If that URL is wrong: etcdctl member update "
+                                            + member.info().hexId() + " URL. To retire it: " + remove
+                                    : ""));
         } else {
             error(
                     "member-down",

@@ -30,10 +30,11 @@ public final class AutoJoin {
             throws StartFailure, InterruptedException {
         Candidate self = new Candidate(config.name(), config.peerUrls());
         if (initial.members().size() == 1 && self.matches(initial.members().getFirst())) {
-// It could not find members that were added later, and would start a second cluster beside them.
-throw new StartFailure("cannot join: --join=auto needs other initial members; omit it for the first start, or name client URLs in --join");
-}
-List<PeerProbe> probes;
+            // It could not find members that were added later, and would start a second cluster beside them.
+            throw new StartFailure(
+                    "cannot join: --join=auto needs other initial members; omit it for the first start, or name client URLs in --join");
+        }
+        List<PeerProbe> probes;
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
             probes = PeerProbe.all(
                     http,
@@ -55,10 +56,14 @@ List<PeerProbe> probes;
                         + " is registered with another peer URL, and no member responds " + results
                         + "; start the members, or name their client URLs in --join");
             }
-            if (listed && probes.stream().anyMatch(probe -> probe instanceof PeerProbe.Unverified found && found.reason().startsWith("TLS"))) {
-throw new StartFailure("cannot join: cannot tell whether the cluster runs " + results + "; correct the --peer-* TLS flags");
-}
-LOG.info("--join=auto found no running cluster {}", results);
+            if (listed
+                    && probes.stream()
+                            .anyMatch(probe -> probe instanceof PeerProbe.Unverified found
+                                    && found.reason().startsWith("TLS"))) {
+                throw new StartFailure("cannot join: cannot tell whether the cluster runs " + results
+                        + "; correct the --peer-* TLS flags");
+            }
+            LOG.info("--join=auto found no running cluster {}", results);
             return Optional.empty();
         }
         // A machine beyond the size of the discovery token becomes a proxy, as without the flag.
@@ -66,10 +71,14 @@ LOG.info("--join=auto found no running cluster {}", results);
         if (surplus || isAwaited(config, initial, members)) {
             return Optional.empty();
         }
-        if (!config.joining() && PeerProbe.responding(probes).stream().anyMatch(found -> found.cluster().clusterId() != initial.clusterId()) && !isDiscovered(config)) {
-throw new StartFailure("cannot join: the running cluster was bootstrapped with other members or another --initial-cluster-token; to join it, set --initial-cluster-state=existing, or name client URLs in --join");
-}
-// The password must not leave unencrypted if this member's own clients use TLS.
+        if (!config.joining()
+                && PeerProbe.responding(probes).stream()
+                        .anyMatch(found -> found.cluster().clusterId() != initial.clusterId())
+                && !isDiscovered(config)) {
+            throw new StartFailure(
+                    "cannot join: the running cluster was bootstrapped with other members or another --initial-cluster-token; to join it, set --initial-cluster-state=existing, or name client URLs in --join");
+        }
+        // The password must not leave unencrypted if this member's own clients use TLS.
         boolean secure = config.addresses().advertiseClients().stream().anyMatch(ServerUrl::secure);
         return Optional.of(members.stream()
                 .flatMap(member -> member.clientUrls().stream())

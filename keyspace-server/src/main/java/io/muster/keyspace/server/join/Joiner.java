@@ -152,8 +152,8 @@ public final class Joiner {
             }
             String member = "member " + old.hexId() + " at " + String.join(",", old.peerUrls());
             if (probes.stream().anyMatch(probe -> old.peerUrls().contains(probe.url()) && mayBeLive(probe, plan))) {
-                return refuseIfLasting(
-                        member + " accepts connections, and has this name or peer URL; stop or remove it, or choose others");
+                return refuseIfLasting(member
+                        + " accepts connections, and has this name or peer URL; stop or remove it, or choose others");
             }
             if (!hasLasted(member + " has this name or peer URL, and will be replaced if it stays unreachable for "
                     + GRACE.toSeconds() + " s")) {
@@ -175,15 +175,15 @@ public final class Joiner {
     }
 
     // A paused member accepts connections. So does a relay in front of this server's own peer URL.
-private boolean mayBeLive(PeerProbe probe, JoinPlan plan) {
-return switch (probe) {
-case PeerProbe.Responding found -> found.cluster().clusterId() == plan.clusterId();
-case PeerProbe.Unverified _ -> !self.peerUrls().contains(probe.url());
-case PeerProbe.Unreachable _ -> false;
-};
-}
+    private boolean mayBeLive(PeerProbe probe, JoinPlan plan) {
+        return switch (probe) {
+            case PeerProbe.Responding found -> found.cluster().clusterId() == plan.clusterId();
+            case PeerProbe.Unverified _ -> !self.peerUrls().contains(probe.url());
+            case PeerProbe.Unreachable _ -> false;
+        };
+    }
 
-private Optional<Membership> waitBecause(String reason) {
+    private Optional<Membership> waitBecause(String reason) {
         var _ = hasLasted(reason);
         return Optional.empty();
     }

@@ -92,7 +92,7 @@ public final class DirectoryChecksums {
     private static void addAll(String name, Path directory, Map<String, String> sums) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             // A dedicated WAL directory may also hold lost+found, or a backup.
-for (Path file : files.filter(Files::isRegularFile).toList()) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
                 sums.put(name + "/" + file.getFileName(), sum(file));
             }
         }

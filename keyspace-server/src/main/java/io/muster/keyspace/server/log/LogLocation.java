@@ -1,12 +1,11 @@
 package io.muster.keyspace.server.log;
 
-import java.util.ArrayList;
-import java.nio.file.DirectoryStream;
-
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -100,33 +99,41 @@ final class LogLocation {
     }
 
     /// Checks that a restore in place gets this directory's own `--wal-dir`. Another member may be using any other log.
-static void checkReplaceable(Path dataDir, @Nullable Path walDir) throws IOException {
-Optional<Path> last = saved(MemberDir.of(dataDir).resolve(WAL_DIR));
-if (walDir == null) {
-if (last.isPresent()) { throw new UnusableDataDir("the log of " + dataDir + " is in " + last.get() + "; pass the member's --wal-dir"); }
-return;
-}
-for (Path log : List.of(walDir, walDir.resolve("muster"))) {
-if (DataDir.holdsLog(log) && !isSavedBelow(dataDir, log)) {
-throw new UnusableDataDir(log + " holds a log that " + dataDir + " does not name; correct --data-dir or --wal-dir, or stop that log's member and move the log away");
-}
-}
-}
+    static void checkReplaceable(Path dataDir, @Nullable Path walDir) throws IOException {
+        Optional<Path> last = saved(MemberDir.of(dataDir).resolve(WAL_DIR));
+        if (walDir == null) {
+            if (last.isPresent()) {
+                throw new UnusableDataDir(
+                        "the log of " + dataDir + " is in " + last.get() + "; pass the member's --wal-dir");
+            }
+            return;
+        }
+        for (Path log : List.of(walDir, walDir.resolve("muster"))) {
+            if (DataDir.holdsLog(log) && !isSavedBelow(dataDir, log)) {
+                throw new UnusableDataDir(
+                        log + " holds a log that " + dataDir
+                                + " does not name; correct --data-dir or --wal-dir, or stop that log's member and move the log away");
+            }
+        }
+    }
 
-// After an interrupted restore, the member is in a backup directory.
-private static boolean isSavedBelow(Path dataDir, Path log) throws IOException {
-try (DirectoryStream<Path> backups = Files.newDirectoryStream(dataDir, "backup-*")) {
-List<Path> directories = new ArrayList<>(List.of(dataDir));
-backups.forEach(directories::add);
-for (Path directory : directories) {
-Optional<Path> saved = saved(MemberDir.of(directory).resolve(WAL_DIR)).filter(Files::exists);
-if (saved.isPresent() && Files.isSameFile(saved.get(), log)) { return true; }
-}
-return false;
-}
-}
+    // After an interrupted restore, the member is in a backup directory.
+    private static boolean isSavedBelow(Path dataDir, Path log) throws IOException {
+        try (DirectoryStream<Path> backups = Files.newDirectoryStream(dataDir, "backup-*")) {
+            List<Path> directories = new ArrayList<>(List.of(dataDir));
+            backups.forEach(directories::add);
+            for (Path directory : directories) {
+                Optional<Path> saved =
+                        saved(MemberDir.of(directory).resolve(WAL_DIR)).filter(Files::exists);
+                if (saved.isPresent() && Files.isSameFile(saved.get(), log)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+    }
 
-private static Optional<Path> saved(Path file) throws IOException {
+    private static Optional<Path> saved(Path file) throws IOException {
         List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
         if (lines.size() != 2) {
             return Optional.empty();

@@ -51,10 +51,13 @@ public final class StoppedDir implements AutoCloseable {
 
     // The member could not open files that another user has created.
     private static void requireOwn(Path dataDir) throws IOException {
-        if (Files.exists(dataDir.resolve("identity")) && !Files.exists(dataDir.resolve("lock")) && dataDir.toRealPath().endsWith("member")) {
-throw new UnusableDataDir(dataDir + " is inside a data directory; use --data-dir " + dataDir.toRealPath().getParent());
-}
-Path member = MemberDir.of(dataDir);
+        if (Files.exists(dataDir.resolve("identity"))
+                && !Files.exists(dataDir.resolve("lock"))
+                && dataDir.toRealPath().endsWith("member")) {
+            throw new UnusableDataDir(dataDir + " is inside a data directory; use --data-dir "
+                    + dataDir.toRealPath().getParent());
+        }
+        Path member = MemberDir.of(dataDir);
         Path owned = Files.exists(member) ? member : dataDir;
         Path process = Path.of("/proc/self");
         if (Files.exists(owned)
@@ -81,12 +84,18 @@ Path member = MemberDir.of(dataDir);
     }
 
     /// Deletes the temporary files of commands that were killed.
-public void deleteLeftovers() throws IOException {
-for (Path file : list(dataDir)) { if (file.getFileName().toString().startsWith(Scratch.PREFIX)) { Directories.delete(file); } }
-}
+    public void deleteLeftovers() throws IOException {
+        for (Path file : list(dataDir)) {
+            if (file.getFileName().toString().startsWith(Scratch.PREFIX)) {
+                Directories.delete(file);
+            }
+        }
+    }
 
-/// A temporary data directory with a copy of the member and its log.
-public Scratch copy(@Nullable Path walDir) throws IOException { deleteLeftovers(); Scratch copy = Scratch.in(dataDir);
+    /// A temporary data directory with a copy of the member and its log.
+    public Scratch copy(@Nullable Path walDir) throws IOException {
+        deleteLeftovers();
+        Scratch copy = Scratch.in(dataDir);
         try {
             DataDirCopy.make(dataDir, walDir, copy.directory(), true);
             for (String name : FACTS) {
@@ -132,7 +141,8 @@ public Scratch copy(@Nullable Path walDir) throws IOException { deleteLeftovers(
                     + member + "; move the directory away, and restore without --replace");
         }
         LogLocation.checkReplaceable(dataDir, walDir);
-if (walDir != null) { Directories.checkWritable(walDir);
+        if (walDir != null) {
+            Directories.checkWritable(walDir);
             FilePermissions.makeDirectory(walDir);
         }
         List<Path> backups = new ArrayList<>();
@@ -148,9 +158,9 @@ if (walDir != null) { Directories.checkWritable(walDir);
                 DataDir.force(Files.move(file, walDir.resolve(file.getFileName())));
             }
             DataDir.force(walDir);
-LogLocation.save(MemberDir.in(made), walDir);
-Files.delete(MemberDir.in(made).resolve("checksums"));
-DirectoryChecksums.write(MemberDir.in(made), walDir);
+            LogLocation.save(MemberDir.in(made), walDir);
+            Files.delete(MemberDir.in(made).resolve("checksums"));
+            DirectoryChecksums.write(MemberDir.in(made), walDir);
         }
         new MemberDir.Move(MemberDir.in(made), member).perform();
         return backups;

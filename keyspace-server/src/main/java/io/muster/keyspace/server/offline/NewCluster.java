@@ -1,8 +1,5 @@
 package io.muster.keyspace.server.offline;
 
-import java.time.Instant;
-import io.muster.keyspace.server.log.StoppedDir;
-
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.etcd.EtcdOrigin;
@@ -12,6 +9,7 @@ import io.muster.keyspace.server.log.DirectoryChecksums;
 import io.muster.keyspace.server.log.MemberDir;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Scratch;
+import io.muster.keyspace.server.log.StoppedDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.store.StoreImage;
@@ -20,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -127,17 +126,23 @@ public final class NewCluster {
     }
 
     /// Like [#begin], but in place of a stopped member. Returns the directories that keep its files.
-public List<Path> replace(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3, Instant now) throws IOException {
-try (StoppedDir stopped = StoppedDir.of(dataDir); Scratch made = Scratch.in(dataDir)) {
-begin(made.directory(), null, image, v3);
-return stopped.replace(made.directory(), walDir, now);
-}
-}
+    public List<Path> replace(Path dataDir, @Nullable Path walDir, StoreImage image, @Nullable V3Dump v3, Instant now)
+            throws IOException {
+        try (StoppedDir stopped = StoppedDir.of(dataDir);
+                Scratch made = Scratch.in(dataDir)) {
+            begin(made.directory(), null, image, v3);
+            return stopped.replace(made.directory(), walDir, now);
+        }
+    }
 
-/// Fails as [#replace] would if the member runs, and frees the space of earlier attempts.
-public static void prepareReplacement(Path dataDir) throws IOException { try (StoppedDir stopped = StoppedDir.of(dataDir)) { stopped.deleteLeftovers(); } }
+    /// Fails as [#replace] would if the member runs, and frees the space of earlier attempts.
+    public static void prepareReplacement(Path dataDir) throws IOException {
+        try (StoppedDir stopped = StoppedDir.of(dataDir)) {
+            stopped.deleteLeftovers();
+        }
+    }
 
-/// Fails as [#begin] would if there is data already.
+    /// Fails as [#begin] would if there is data already.
     public static void requireUnused(Path dataDir, @Nullable Path walDir) throws IOException {
         if (DataDir.isOurs(dataDir) || !files(MemberDir.in(dataDir), 3).isEmpty()) {
             throw exists(dataDir);

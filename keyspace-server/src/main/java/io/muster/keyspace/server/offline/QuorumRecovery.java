@@ -1,8 +1,5 @@
 package io.muster.keyspace.server.offline;
 
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
-
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.BootstrapHttp;
 import io.muster.keyspace.server.bootstrap.PeerProbe;
@@ -17,6 +14,8 @@ import io.muster.keyspace.server.log.StoppedDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.raft.StoredState;
 import io.muster.keyspace.server.tls.ClientTls;
+import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.tls.UnusableTls;
 import io.muster.keyspace.server.webclient.WebClient;
 import io.muster.keyspace.store.StoreImage;
 import java.io.IOException;
@@ -49,19 +48,25 @@ public final class QuorumRecovery implements AutoCloseable {
             long v2Index,
             long v3Revision,
             List<MemberInfo> others) {
-/// The lines by which an operator compares survivors.
-public List<String> report() {
-List<String> lines = new ArrayList<>(List.of(
-"member:      " + Long.toHexString(identity.memberId()) + " of cluster " + Long.toHexString(identity.clusterId()),
-"belongs to:  " + log.history().describe(),
-"last entry:  term " + log.term() + ", index " + log.index() + ", at " + lastWrite,
-"v2 index:    " + v2Index, "v3 revision: " + (v3Revision == 0 ? "none" : v3Revision)));
-others.forEach(other -> lines.add("removes:     " + (other.hexId() + " " + other.name()).strip() + " at " + String.join(",", other.peerUrls())));
-lines.add("may be lost: every write that the other members acknowledged after that entry, or after an earlier recovery's last entry");
-if (log.lacking()) { lines.add("Warning: this member was still catching up; another copy may have much more."); }
-return lines;
-}
-}
+        /// The lines by which an operator compares survivors.
+        public List<String> report() {
+            List<String> lines = new ArrayList<>(List.of(
+                    "member:      " + Long.toHexString(identity.memberId()) + " of cluster "
+                            + Long.toHexString(identity.clusterId()),
+                    "belongs to:  " + log.history().describe(),
+                    "last entry:  term " + log.term() + ", index " + log.index() + ", at " + lastWrite,
+                    "v2 index:    " + v2Index,
+                    "v3 revision: " + (v3Revision == 0 ? "none" : v3Revision)));
+            others.forEach(other -> lines.add("removes:     " + (other.hexId() + " " + other.name()).strip() + " at "
+                    + String.join(",", other.peerUrls())));
+            lines.add(
+                    "may be lost: every write that the other members acknowledged after that entry, or after an earlier recovery's last entry");
+            if (log.lacking()) {
+                lines.add("Warning: this member was still catching up; another copy may have much more.");
+            }
+            return lines;
+        }
+    }
 
     /// Locks the directory.
     ///
@@ -100,9 +105,11 @@ return lines;
 
     private List<MemberInfo> others(MemberIdentity identity, StoreImage image) {
         if (image.members().removed().contains(identity.memberId())) {
-throw new UnusableDataDir("the member in " + dataDir + " was removed from its cluster; recover from another survivor, or copy its data with etcdctl backup");
-}
-Map<Long, MemberInfo> others = new LinkedHashMap<>();
+            throw new UnusableDataDir(
+                    "the member in " + dataDir
+                            + " was removed from its cluster; recover from another survivor, or copy its data with etcdctl backup");
+        }
+        Map<Long, MemberInfo> others = new LinkedHashMap<>();
         Stream.concat(
                         image.members().present().values().stream(),
                         PendingAddresses.read(dataDir).applyTo(identity).members().stream())
@@ -124,7 +131,8 @@ Map<Long, MemberInfo> others = new LinkedHashMap<>();
     /// Why the recovery could create a second cluster beside a working one; empty if nothing suggests that.
     ///
     /// @param assumeLost peer URLs that count as lost although something accepts connections there
-    public static Optional<String> objection(Reach reach, TlsFiles tls, List<String> assumeLost) throws InterruptedException, UnusableTls {
+    public static Optional<String> objection(Reach reach, TlsFiles tls, List<String> assumeLost)
+            throws InterruptedException, UnusableTls {
         long self = reach.identity().memberId();
         List<PeerProbe> probes;
         try (WebClient http = BootstrapHttp.toPeers(ClientTls.of(tls))) {

@@ -1,14 +1,13 @@
 package io.muster.keyspace.server.offline;
 
-import java.net.URI;
-import io.muster.keyspace.server.webclient.Authority;
-
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.PeerUrl;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.PendingAddresses;
 import io.muster.keyspace.server.log.StoppedDir;
+import io.muster.keyspace.server.webclient.Authority;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,13 +64,16 @@ public final class Readdress {
                     .toList();
             if (named.size() != 1) {
                 throw new IllegalArgumentException((named.isEmpty() ? "no member has" : "several members have")
-                        + " the name '" + parts[0] + "'; omit members that joined after this one stopped, and use a name or an ID of: "
+                        + " the name '" + parts[0]
+                        + "'; omit members that joined after this one stopped, and use a name or an ID of: "
                         + members.stream()
                                 .map(member -> (member.name() + " " + member.hexId()).strip() + " " + member.peerUrls())
                                 .collect(Collectors.joining(", ")));
             }
-            if (Authority.of(URI.create(PeerUrl.check(parts[1]))).orElseThrow().port() > 65_535) { throw new IllegalArgumentException("'" + item + "' has an invalid port; use one up to 65535"); }
-urls.computeIfAbsent(named.getFirst().id(), _ -> new ArrayList<>()).add(parts[1]);
+            if (Authority.of(URI.create(PeerUrl.check(parts[1]))).orElseThrow().port() > 65_535) {
+                throw new IllegalArgumentException("'" + item + "' has an invalid port; use one up to 65535");
+            }
+            urls.computeIfAbsent(named.getFirst().id(), _ -> new ArrayList<>()).add(parts[1]);
         }
         return urls;
     }

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// For the engine's thread.
 final class HistoryWatch {
-    static final String REMEDY = "Its data is kept. To keep the other members' data, start this" + " member with --join and an empty data directory. To keep this member's"
+    static final String REMEDY = "Its data is kept. To keep the other members' data, start this"
+            + " member with --join and an empty data directory. To keep this member's"
             + " data, stop the others, start it once with --force-new-cluster, and add them again, emptied. To restore a"
             + " snapshot, stop all members first and restore each from the same file";
 
@@ -116,7 +117,8 @@ final class HistoryWatch {
         for (HistoryClaim other : claims()) {
             if (conflicting.contains(other.member()) && !foreign.contains(other.member())) {
                 LOG.error(
-                        "member {} has {}, but this member has {}; they do not replicate to each other. Start the" + " member with the unwanted data again, with --join and an empty data directory",
+                        "member {} has {}, but this member has {}; they do not replicate to each other. Start the"
+                                + " member with the unwanted data again, with --join and an empty data directory",
                         Long.toHexString(other.member()),
                         other.history().describe(),
                         own.claim().history().describe());

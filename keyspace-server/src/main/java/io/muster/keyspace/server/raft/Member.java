@@ -186,7 +186,8 @@ public final class Member implements MemberView, AutoCloseable {
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
         return member.id() == id()
                 ? CompletableFuture.completedFuture(Optional.of(parts.ownFigures()))
-                : parts.figures.ask(new MemberInfo(member.id(), member.name(), parts.known.peerUrls(member.id()), List.of()));
+                : parts.figures.ask(
+                        new MemberInfo(member.id(), member.name(), parts.known.peerUrls(member.id()), List.of()));
     }
 
     @Override

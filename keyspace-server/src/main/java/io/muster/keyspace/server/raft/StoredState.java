@@ -1,10 +1,9 @@
 package io.muster.keyspace.server.raft;
 
-import io.muster.keyspace.server.log.History;
-
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.FileDisk;
+import io.muster.keyspace.server.log.History;
 import io.muster.keyspace.server.log.LogRecord;
 import io.muster.keyspace.server.log.MemberIdentity;
 import io.muster.keyspace.server.log.Retention;
@@ -63,17 +62,21 @@ public final class StoredState {
     /// The end of the log in a copy of a data directory.
     public static LogEnd end(Path dataDir, MemberIdentity identity) {
         try (Storage storage = open(dataDir, null, identity)) {
-            Storage.Recovered log = storage.recovered(); History history = storage.history().orElse(History.INHERITED);
+            Storage.Recovered log = storage.recovered();
+            History history = storage.history().orElse(History.INHERITED);
             return log.entries().isEmpty()
                     ? new LogEnd(
                             log.snapshot()
                                     .map(snapshot -> snapshot.meta().term())
                                     .orElse(0L),
                             log.entriesAfter(),
-                            log.lacking(), history) : new LogEnd(
+                            log.lacking(),
+                            history)
+                    : new LogEnd(
                             log.entries().getLast().term(),
                             log.entries().getLast().index(),
-                            log.lacking(), history);
+                            log.lacking(),
+                            history);
         }
     }
 
