@@ -37,14 +37,10 @@ final class RunbookMachine {
         settings.put("ETCD_JOIN_USER", "root:secret");
         settings.put("ETCD_BCRYPT_COST", "4");
         for (String prefix : List.of("ETCD_", "ETCD_PEER_")) {
-            settings.putAll(Map.of(
-                    prefix + "CERT_FILE",
-                    "member.crt",
-                    prefix + "KEY_FILE",
-                    "member.key",
-                    prefix + "TRUSTED_CA_FILE",
-                    "ca.crt"));
+            settings.putAll(Map.of(prefix + "CERT_FILE", "member.crt", prefix + "KEY_FILE", "member.key"));
         }
+        settings.put("ETCD_JOIN_CACERT", "ca.crt");
+        settings.put("ETCD_PEER_TRUSTED_CA_FILE", "ca.crt");
         settings.put("ETCD_PEER_CLIENT_CERT_AUTH", "true");
         settings.putAll(Map.of(
                 "ETCDCTL_API",
