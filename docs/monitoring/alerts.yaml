@@ -39,7 +39,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Members of {{ $labels.job }} differ in their {{ $labels.reason }}"
-          action: "Run etcdctl cluster-health to find the member. Remove it, and add it again with an empty data directory."
+          action: "Run etcdctl doctor to find the member. Stop it, and start it with --join and an empty data directory."
       - alert: WritesRefused
         expr: muster_writes_refused == 1
         labels: {severity: critical}

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.bench.Image;
+import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.tls.UnusableTls;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
@@ -72,6 +73,10 @@ class RunbooksIT {
                 "ETCD_JOIN_USER=root:wrong " + join, "cannot join: " + m1.clientUrl() + ": insufficient credentials");
         twin.awaitExit("is running, and has the name m2");
         assertEquals(before, cluster.members(m1));
+        m3.assertFails("ETCD_INITIAL_CLUSTER_TOKEN=other etcd --join auto", "another --initial-cluster-token");
+        m3.assertFails("ETCD_INITIAL_CLUSTER=m3=" + m3.peerUrl() + " etcd --join auto", "needs other initial members");
+        new TestAuthority("other").write(directory.resolve("other.crt"));
+        m3.assertFails("ETCD_PEER_TRUSTED_CA_FILE=other.crt etcd --join auto", "cannot tell whether the cluster runs");
         m3.start(join);
         cluster.write(m1);
         cluster.assertIntact(all);
@@ -110,7 +115,10 @@ class RunbooksIT {
         m1.assertFails(steps.get(1) + PEER_TLS, " instead");
         m2.kill();
         m3.assertFails(printed("Diagnose").getFirst(), "etcdctl recover --data-dir");
+        m3.type("kill -STOP " + m3.member().pid());
+        m1.assertFails(steps.get(1) + PEER_TLS, "cannot tell whether a member runs at " + m3.peerUrl());
         m3.kill();
+
         String files = m1.type("find m1 -type f | sort | xargs cksum");
         assertTrue(m1.type(steps.get(0)).contains("last entry:  term "));
         m1.assertFails("etcdctl recover --data-dir m1/member --yes", "is inside a data directory");
@@ -144,6 +152,25 @@ class RunbooksIT {
         m3.start(steps.get(2));
         cluster.write(m1);
         cluster.assertIntact(all);
+    }
+
+    @Test
+    void reportsALostMajorityThatRunsBesideTheRecoveredCluster() throws IOException {
+        cluster.bootstrap("etcd");
+        all.forEach(RunbookMachine::kill);
+        m1.type(printed("Recover from quorum loss").get(1));
+        m2.start("etcd");
+        m3.start("etcd");
+        cluster.v2(m2, "PUT", "/v2/keys/load/other-history?value=1", "");
+        m1.start("etcd");
+        cluster.write(m1);
+
+        Eventually.await(
+                "the error",
+                Duration.ofMinutes(1),
+                () -> m1.run("etcdctl --endpoints " + m1.clientUrl() + " doctor"),
+                done -> done.exitCode() != 0 && done.output().contains("a second cluster"));
+        cluster.assertIntact(List.of(m1));
     }
 
     @Test

@@ -43,6 +43,7 @@ import io.muster.keyspace.server.v3.port.V3Port;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -115,6 +116,9 @@ public final class KeyspaceServer implements RunningServer {
         MachineStart.configure(config.source(), membership, member.keyspace());
         if (config.dialect() == Dialect.V0_4) {
             MachineRemoval.begin(member);
+        }
+        if (!membership.founders().contains(member.id())) {
+            member.repeat(() -> warnIfNeverReached(member, config), Duration.ofSeconds(15));
         }
         V3Policy policy = V3Guard.policy(config, origin, member);
         V3Runtime v3 = new V3Runtime(member, config.v3(), policy, meters);
@@ -190,6 +194,14 @@ public final class KeyspaceServer implements RunningServer {
             discardIfEmpty();
         }
         closed.countDown();
+    }
+
+    private static void warnIfNeverReached(Member member, ServerConfig config) {
+        if (member.status().index() == 0 && member.status().leaderId() == 0) {
+            log().warn(
+                            "no leader has reached this new member at {}; check --listen-peer-urls, the firewall and the peer certificates, or run etcdctl doctor",
+                            config.peerUrls());
+        }
     }
 
     // A removed identity would make every later start fail, whatever its flags.

@@ -6,6 +6,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerUrl;
 import io.muster.keyspace.server.peer.Vitals;
 import io.muster.keyspace.server.process.OffsetClock;
+import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.mvcc.MvccState;
@@ -17,7 +18,7 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /// Collects this member's [Vitals].
-record VitalsSource(ServerConfig config, MemberView member, ServerTlsSetup tls, V3Policy policy)
+record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Policy policy)
         implements Supplier<Vitals> {
     private record V3Facts(long bytes, List<String> alarms, boolean auth) {}
 
@@ -45,6 +46,8 @@ record VitalsSource(ServerConfig config, MemberView member, ServerTlsSetup tls, 
                         .map(MemberInfo::id)
                         .filter(member::isConnected)
                         .toList(),
+                member.removedCallers(),
+                config.addresses().namesPeers() ? config.peerUrls() : List.of(),
                 config.raft().maxClusterVersion(),
                 member.disk().refusal() != null,
                 Math.max(diskPercent(config.dataDir()), diskPercent(wal)),

@@ -25,8 +25,12 @@ import java.util.function.Consumer;
 ///     server
 /// @param version the cluster version
 /// @param leaderId 0 when the member knows no leader, or is of an earlier release
+/// @param memberId the member that responded; 0 when it is of an earlier release
 public record RunningCluster(
-        long clusterId, List<MemberInfo> members, List<Long> founders, int version, long leaderId) {
+        long clusterId, List<MemberInfo> members, List<Long> founders, int version, long leaderId, long memberId) {
+    /// The header in which a Muster member sends its own ID.
+    public static final String MEMBER_HEADER = "X-Muster-Member";
+
     /// The header in which a Muster member sends the ID of its leader.
     public static final String LEADER_HEADER = "X-Muster-Leader";
 
@@ -124,7 +128,8 @@ public record RunningCluster(
                 members,
                 founders == null ? List.of() : ids(founders),
                 version == null ? ClusterRecord.FIRST_VERSION : Integer.parseInt(version),
-                Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(LEADER_HEADER), "0"), 16));
+                Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(LEADER_HEADER), "0"), 16),
+                Long.parseUnsignedLong(Objects.requireNonNullElse(answer.header(MEMBER_HEADER), "0"), 16));
     }
 
     private static List<Long> ids(String text) {

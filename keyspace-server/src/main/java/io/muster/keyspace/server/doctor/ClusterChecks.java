@@ -29,6 +29,7 @@ final class ClusterChecks {
     static List<Problem> of(Examination cluster) {
         ClusterChecks checks = new ClusterChecks(cluster);
         checks.voters();
+        checks.removedMembers();
         checks.store();
         checks.versions();
         checks.authentication();
@@ -37,7 +38,7 @@ final class ClusterChecks {
 
     private void voters() {
         List<Observed> voters = cluster.members().stream()
-                .filter(each -> !each.info().learner())
+                .filter(each -> cluster.voters().contains(each.info().id()))
                 .toList();
         long reachable = voters.stream().filter(Observed::connected).count();
         int needed = voters.size() / 2 + 1;
@@ -50,11 +51,29 @@ final class ClusterChecks {
                             ? "run etcdctl doctor again after the election; if this persists, read the members' logs"
                             : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
         }
-        if (voters.size() % 2 == 0) {
+        // A member that is joining gets its vote without further commands.
+        boolean settled =
+                cluster.members().stream().allMatch(each -> each.info().learner() || voters.contains(each));
+        if (settled && voters.size() % 2 == 0) {
             warning(
                     "member-count",
                     voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
                     "add a member with etcd --join CLIENT-URLS, or remove one with etcdctl member remove ID");
+        }
+    }
+
+    private void removedMembers() {
+        List<String> running = vitals.stream()
+                .flatMap(each -> each.removedCallers().stream())
+                .map(Long::toHexString)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!running.isEmpty()) {
+            error(
+                    "removed-members",
+                    "the removed members " + running + " still run, and may serve clients as a second cluster",
+                    "find their addresses in the members' logs; stop them, move their data directories away, and start them with --join");
         }
     }
 

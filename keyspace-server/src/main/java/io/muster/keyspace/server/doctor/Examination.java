@@ -11,6 +11,7 @@ import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The cluster as one member has just observed it.
 ///
 /// @param index the Raft index that the observer had applied before it asked the others
-public record Examination(boolean quorum, long index, Divergence divergence, List<Observed> members) {
+public record Examination(boolean quorum, long index, Divergence divergence, Set<Long> voters, List<Observed> members) {
     private static final long QUORUM_WAIT_SECONDS = 3;
 
     /// One member.
@@ -61,6 +62,7 @@ public record Examination(boolean quorum, long index, Divergence divergence, Lis
                 quorum.join(),
                 index,
                 member.divergence(),
+                member.voters(),
                 asked.stream().map(CompletableFuture::join).toList());
     }
 

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 
 /// The checks of one member.
 final class MemberChecks {
@@ -33,6 +34,7 @@ final class MemberChecks {
             checks.progress(member.figures());
         }
         member.vitals().ifPresent(vitals -> {
+            checks.address(vitals);
             checks.disk(vitals);
             checks.clock();
             checks.certificates(vitals);
@@ -48,8 +50,8 @@ final class MemberChecks {
         if (cluster.divergence().otherHistory().contains(id)) {
             error(
                     "divergence",
-                    "belongs to another history, and may hold the only copy of its data",
-                    "if that data is not needed, " + replace);
+                    "has another history, or another server has taken its peer URL " + peerUrls,
+                    "check which server runs there. If its data is not needed, " + replace);
         } else if (cluster.divergence().otherData().contains(id)) {
             error(
                     "divergence",
@@ -121,6 +123,19 @@ final class MemberChecks {
                     "free disk space (df -h DATA-DIR) or memory on the member that is short of it; writes resume without a restart");
         } else {
             warning("slow-disk", "reports that " + figures.trouble(), "find what else uses the disk with iostat -x 1");
+        }
+    }
+
+    private void address(Vitals vitals) {
+        if (!vitals.peerUrls().isEmpty()
+                && !Set.copyOf(vitals.peerUrls())
+                        .equals(Set.copyOf(member.info().peerUrls()))) {
+            String configured = String.join(",", vitals.peerUrls());
+            warning(
+                    "peer-url",
+                    "is listed at " + String.join(",", member.info().peerUrls()) + ", but configured for " + configured,
+                    "correct --initial-advertise-peer-urls, or run etcdctl member update "
+                            + member.info().hexId() + " " + configured);
         }
     }
 

@@ -177,7 +177,9 @@ public final class Joiner {
     // A paused member accepts connections. So does a relay in front of this server's own peer URL.
     private boolean mayBeLive(PeerProbe probe, JoinPlan plan) {
         return switch (probe) {
-            case PeerProbe.Responding found -> found.cluster().clusterId() == plan.clusterId();
+            // After readdress, another member may have taken over the URL.
+            case PeerProbe.Responding(String _, RunningCluster found) ->
+                found.clusterId() == plan.clusterId() && (found.memberId() == 0 || found.memberId() == plan.replaces());
             case PeerProbe.Unverified _ -> !self.peerUrls().contains(probe.url());
             case PeerProbe.Unreachable _ -> false;
         };

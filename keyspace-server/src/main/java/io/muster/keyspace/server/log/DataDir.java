@@ -240,8 +240,8 @@ public final class DataDir implements MemberFiles {
         } catch (IOException | IllegalArgumentException e) {
             throw new UnusableDataDir(
                     "cannot read " + Reason.of(file, e)
-                            + "; if the other members have a quorum, remove this member and add it"
-                            + " again with an empty data directory; otherwise, run etcdctl backup on this directory and start from the result",
+                            + "; if the other members have a quorum, start this member with --join and"
+                            + " an empty data directory; otherwise, run etcdctl backup on this directory and start from the result",
                     e);
         }
     }

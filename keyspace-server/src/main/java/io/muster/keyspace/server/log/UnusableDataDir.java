@@ -19,7 +19,7 @@ public final class UnusableDataDir extends RuntimeException {
     /// The v3 store does not belong to the member's log.
     public static UnusableDataDir ofV3(Path store, String fault) {
         return new UnusableDataDir("the v3 store in " + store + " " + fault
-                + ". Put back the directory that belongs to this log, or remove the member from the cluster and add it"
-                + " again with an empty data directory. If no other member has the data, restore a backup");
+                + ". Put back the directory that belongs to this log, or start the member with --join and"
+                + " an empty data directory. If no other member has the data, restore a backup");
     }
 }

@@ -58,6 +58,7 @@ final class PeerHttp extends EntryHandler {
             exchange.response()
                     .getHeaders()
                     .put(RunningCluster.LEADER_HEADER, Long.toHexString(http.cluster.leaderId()));
+            exchange.response().getHeaders().put(RunningCluster.MEMBER_HEADER, Long.toHexString(settings.selfId()));
             http.send(exchange, PeerHttp::writeMembers);
         });
         routes.add(open("/version"), exchange -> http.send(exchange, (out, _) -> writeVersion(out)));

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.peer;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 
 /// A member's links to the other members, for frames in both directions. Every method may be called from any
@@ -30,6 +31,11 @@ public interface PeerLinks extends AutoCloseable {
     /// had removed this member.
     default boolean isDisplaced(long member) {
         return false;
+    }
+
+    /// The removed members that keep connecting.
+    default List<Long> removedCallers() {
+        return List.of();
     }
 
     @Override

@@ -33,6 +33,7 @@ public final class SocketLinks implements PeerLinks {
     private final Map<Long, OutboundLink> links = new ConcurrentHashMap<>();
     private final Map<Long, List<String>> toldUrls = new ConcurrentHashMap<>();
     private final Set<Long> displaced = ConcurrentHashMap.newKeySet();
+    private final RemovedCallers removedCallers = new RemovedCallers();
     private boolean closed;
 
     /// See [PeerNetwork#connect].
@@ -94,6 +95,11 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
+    public List<Long> removedCallers() {
+        return removedCallers.at(System.nanoTime());
+    }
+
+    @Override
     public void close() {
         synchronized (this) {
             closed = true;
@@ -114,6 +120,7 @@ public final class SocketLinks implements PeerLinks {
             return "claims to be member " + Long.toHexString(hello.from()) + ", which is this one";
         }
         if (settings.cluster().isGone(hello.from())) {
+            removedCallers.called(hello.from(), System.nanoTime());
             return "has been permanently removed from the cluster";
         }
         if (isOutdated(hello.from())) {

@@ -7,6 +7,8 @@ import java.util.Map;
 ///
 /// @param clockMillis its wall clock
 /// @param connected the IDs of the members to which it has a link
+/// @param removedCallers the IDs of removed members that keep connecting to it
+/// @param peerUrls those of its configuration; empty if that names none
 /// @param maxVersion the highest cluster version that it supports
 /// @param refusesWrites whether it lacks the disk space or memory for writes
 /// @param diskPercent the used share of its fullest disk
@@ -17,6 +19,8 @@ import java.util.Map;
 public record Vitals(
         long clockMillis,
         List<Long> connected,
+        List<Long> removedCallers,
+        List<String> peerUrls,
         int maxVersion,
         boolean refusesWrites,
         int diskPercent,

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt) {
     public static final Divergence NONE = new Divergence(Set.of(), Set.of(), false);
 
-    static final String REMEDY = "remove the member with the wrong data, and add it again with an empty data directory";
+    static final String REMEDY =
+            "remove the member with the wrong data, and start it with --join and an empty data directory";
 
     public Divergence {
         otherData = Collections.unmodifiableSet(new TreeSet<>(otherData));
@@ -29,7 +30,7 @@ public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean in
     /// The same for one member.
     public String trouble(long member) {
         String id = Long.toHexString(member);
-        String replace = "run etcdctl member remove " + id + ", then add it again with an empty data directory";
+        String replace = "run etcdctl member remove " + id + ", then start it with --join and an empty data directory";
         if (otherHistory.contains(member)) {
             return "member " + id + " belongs to another history and may hold the only copy of its data; if that data"
                     + " is not needed, " + replace + "; otherwise follow the steps in its log";

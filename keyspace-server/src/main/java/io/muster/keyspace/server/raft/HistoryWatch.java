@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class HistoryWatch {
     static final String REMEDY = "Its data is kept. To keep the other members' data, start this"
             + " member with --join and an empty data directory. To keep this member's"
-            + " data, stop the others, start it once with --force-new-cluster, and add them again, emptied. To restore a"
+            + " data, stop the others, run etcdctl recover on it, and start them empty with --join. To restore a"
             + " snapshot, stop all members first and restore each from the same file";
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
@@ -190,8 +190,8 @@ final class HistoryWatch {
         if (confirmed && !reportedLostQuorum) {
             LOG.error(
                     "{} cannot regain a quorum: most voters were emptied or restored again while another member kept it."
-                            + " To keep that member's data, stop the others, start it once with --force-new-cluster, and"
-                            + " add them again, emptied. To restore a snapshot, stop all members first and restore each"
+                            + " To keep that member's data, stop all, run etcdctl recover on it, and"
+                            + " start the others empty with --join. To restore a snapshot, stop all members first and restore each"
                             + " from the same file",
                     self.history().describe());
         }

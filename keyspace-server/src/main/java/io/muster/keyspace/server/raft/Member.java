@@ -216,7 +216,12 @@ public final class Member implements MemberView, AutoCloseable {
         return claim.holds() ? claim.history().id() : 0;
     }
 
-    /// The ids of the voters, as far as this member knows.
+    /// The removed members that keep connecting.
+    public List<Long> removedCallers() {
+        return parts.links.removedCallers();
+    }
+
+    @Override
     public Set<Long> voters() {
         return parts.engine.group().voters();
     }

@@ -8,6 +8,7 @@ import io.muster.keyspace.server.peer.PeerNetwork;
 import io.muster.keyspace.server.peer.PeerSettings;
 import io.muster.keyspace.server.raft.engine.Outbox;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,12 @@ final class MemberLinks implements Outbox {
     boolean isUp(long member) {
         PeerLinks open = links;
         return open != null && open.isConnected(member);
+    }
+
+    /// See [PeerLinks#removedCallers].
+    List<Long> removedCallers() {
+        PeerLinks open = links;
+        return open == null ? List.of() : open.removedCallers();
     }
 
     void close() {

@@ -20,6 +20,7 @@ import io.muster.keyspace.store.Survey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -46,6 +47,9 @@ public interface MemberView {
 
     /// Whether a member with this ID has been removed. Its ID is never used again.
     boolean wasRemoved(long id);
+
+    /// The IDs of the voters, as far as this member knows.
+    Set<Long> voters();
 
     /// The keyspace as this member serves it: writes and linearizable reads go through the group.
     Keyspace keyspace();

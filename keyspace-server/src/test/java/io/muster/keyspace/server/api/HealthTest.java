@@ -99,7 +99,7 @@ class HealthTest {
         assertEquals(503, health.statusCode());
         assertEquals(
                 "{\"health\":\"false\",\"reason\":\"ALARM CORRUPT\",\"divergence\":\"member b2 has different data, and no"
-                        + " quorum shows which is right; remove the member with the wrong data, and add it again with an"
+                        + " quorum shows which is right; remove the member with the wrong data, and start it with --join and an"
                         + " empty data directory\"}",
                 health.body());
         assertEquals(503, get("/readyz/data_corruption").statusCode());
@@ -115,9 +115,9 @@ class HealthTest {
         assertEquals(200, health.statusCode());
         assertEquals(
                 "{\"health\":\"true\",\"divergence\":\"member b2 has data that a quorum contradicts; run etcdctl member"
-                        + " remove b2, then add it again with an empty data directory. member c3 belongs to another history"
+                        + " remove b2, then start it with --join and an empty data directory. member c3 belongs to another history"
                         + " and may hold the only copy of its data; if that data is not needed, run etcdctl member remove"
-                        + " c3, then add it again with an empty data directory; otherwise follow the steps in its log\"}",
+                        + " c3, then start it with --join and an empty data directory; otherwise follow the steps in its log\"}",
                 health.body());
         assertEquals(200, get("/readyz").statusCode());
     }

@@ -41,9 +41,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The client API of a member without a group, on a real port: all of HTTP, none of Raft. Nothing expires unless
@@ -318,5 +320,13 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public boolean wasRemoved(long id) {
         return false;
+    }
+
+    @Override
+    public Set<Long> voters() {
+        return members().stream()
+                .filter(each -> !each.learner())
+                .map(MemberInfo::id)
+                .collect(Collectors.toSet());
     }
 }

@@ -33,11 +33,15 @@ class ExaminationTest {
         String trouble = "";
         List<String> alarms = List.of();
         List<String> open = List.of();
+        List<Long> removed = List.of();
+        List<String> peerUrls = List.of();
 
         Examination.Observed as(long id) {
             var vitals = new Vitals(
                     NOW + skew,
                     List.of(),
+                    removed,
+                    peerUrls,
                     3,
                     refuses,
                     disk,
@@ -64,12 +68,14 @@ class ExaminationTest {
         assertEquals("", findings(third -> {
             third.index = INDEX - 1000;
             third.skew = 1000;
+            third.peerUrls = List.of("http://m3:2380");
         }));
     }
 
     @Test
     void findsProblemsOfAMember() {
         assertEquals("error member-down 3", findings(third -> third.connected = false));
+        assertEquals("warning peer-url 3", findings(third -> third.peerUrls = List.of("http://new:2380")));
         assertEquals("warning lag 3", findings(third -> third.index = INDEX - 1001));
         assertEquals("warning disk-space 3", findings(third -> third.disk = 90));
         assertEquals("warning slow-disk 3", findings(third -> third.trouble = "slow"));
@@ -84,6 +90,7 @@ class ExaminationTest {
     @Test
     void findsProblemsOfTheCluster() {
         assertEquals("warning member-count", findings(third -> third.learner = true));
+        assertEquals("error removed-members", findings(third -> third.removed = List.of(4L)));
         assertEquals("warning versions", findings(third -> third.version = "1.1"));
         assertEquals("warning quota", findings(third -> third.quota = 80));
         assertEquals("error quota", findings(third -> third.alarms = List.of("NOSPACE")));
@@ -109,7 +116,12 @@ class ExaminationTest {
     }
 
     private static String findings(boolean quorum, Divergence divergence, Report third) {
-        return new Examination(quorum, INDEX, divergence, List.of(new Report().as(1), new Report().as(2), third.as(3)))
+        return new Examination(
+                        quorum,
+                        INDEX,
+                        divergence,
+                        third.learner ? Set.of(1L, 2L) : Set.of(1L, 2L, 3L),
+                        List.of(new Report().as(1), new Report().as(2), third.as(3)))
                 .findings().stream()
                         .map(found -> (found.severity() + " " + found.check() + " " + found.member()).strip())
                         .collect(Collectors.joining(", "));
