@@ -160,7 +160,22 @@ final class NamespaceNetwork implements Network {
                     i,
                     new InetSocketAddress(address(FIRST_PROXY + i), PEER_PORT),
                     new InetSocketAddress(address(FIRST_MEMBER + i), PEER_PORT));
+            for (int other = 0; other < i; other++) {
+                connect(i, other);
+            }
         }
+    }
+
+    // For --join, which calls another member's client port. With Docker installed, a bridge forwards nothing.
+    private void connect(int a, int b) {
+        runInside(a, "ip", "link", "add", "to" + b, "type", "veth", "peer", "name", "to" + a, "netns", namespace(b));
+        route(a, b);
+        route(b, a);
+    }
+
+    private void route(int from, int to) {
+        runInside(from, "ip", "link", "set", "to" + to, "up");
+        runInside(from, "ip", "route", "add", address(FIRST_MEMBER + to), "dev", "to" + to);
     }
 
     private void runInside(int member, String... command) {
