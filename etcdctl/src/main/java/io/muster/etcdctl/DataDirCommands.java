@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -136,8 +137,11 @@ final class DataDirCommands {
         StoreImage bumped = bump.isPresent() ? RestoredIndex.bump(image, bump.getAsLong()) : RestoredIndex.bump(image);
         V3Dump store = v3 == null ? null : v3.bumpedBy(bump.orElse(0));
         if (replace) {
-            cluster.replace(to.data(), to.wal(), bumped, store, Instant.now())
-                    .forEach(backup -> terminal.printLine("The previous data is in " + backup));
+            List<Path> backups = cluster.replace(to.data(), to.wal(), bumped, store, Instant.now());
+            backups.forEach(backup -> terminal.printLine("The previous data is in " + backup));
+            if (backups.isEmpty()) {
+                terminal.printLine(to.data() + " had no data to replace; if the member has some, correct --data-dir");
+            }
         } else {
             cluster.begin(to.data(), to.wal(), bumped, store);
         }

@@ -134,6 +134,10 @@ final class SnapshotVerbs {
         if (line.isSet(MARK_COMPACTED) && bump.equals(OptionalLong.of(0))) {
             throw Invocation.usage("--mark-compacted contradicts --bump-revision 0; omit one of them");
         }
+        if (line.isSet(REPLACE) && (line.text(DATA_DIR).isEmpty() || !line.isGiven(NAME) || !line.isGiven(CLUSTER))) {
+            throw Invocation.usage(
+                    "--replace needs the member's --data-dir, --name and --initial-cluster; pass all three");
+        }
         NewCluster cluster;
         try {
             List<String> peerUrls = List.of(line.text(PEER_URLS).split(",", -1));

@@ -72,6 +72,7 @@ class RunbooksIT {
         m3.assertFails(
                 "ETCD_JOIN_USER=root:wrong " + join, "cannot join: " + m1.clientUrl() + ": insufficient credentials");
         twin.awaitExit("is running, and has the name m2");
+        assertEquals(75, twin.member().exitCode(Duration.ofMinutes(1)));
         assertEquals(before, cluster.members(m1));
         m3.assertFails("ETCD_INITIAL_CLUSTER_TOKEN=other etcd --join auto", "another --initial-cluster-token");
         m3.assertFails("ETCD_INITIAL_CLUSTER=m3=" + m3.peerUrl() + " etcd --join auto", "needs other initial members");
@@ -132,9 +133,9 @@ class RunbooksIT {
         m2.start("etcd");
         cluster.assertIntact(List.of(m2));
         cluster.v2(m2, "PUT", "/v2/keys/load/other-history?value=1", "");
-        m2.kill();
         m1.start("etcd");
         cluster.write(m1);
+        m2.kill();
 
         // A lost member comes back.
         m3.start("etcd");
@@ -193,12 +194,13 @@ class RunbooksIT {
         m1.assertFails(restore, "in use by a running member");
         all.forEach(RunbookMachine::kill);
         m3.loseDisk();
+        m1.assertFails("etcdctl snapshot restore keys.db --replace --data-dir m1", "--replace needs");
         m2.assertFails(restore, "pass the member's --wal-dir");
         m3.assertFails(restore + " --wal-dir wal", "holds a log that");
         m1.type(restore);
         m2.type(restore + " --wal-dir wal");
         m2.type(restore + " --wal-dir wal");
-        m3.type(restore);
+        assertTrue(m3.type(restore).contains("had no data to replace"));
         m1.type("test -f m1/backup-*/member/identity");
         all.forEach(machine -> machine.start("etcd"));
         cluster.write(m2);

@@ -8,11 +8,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ServiceOptionsTest {
-    /// For fleet, seven of our own follow.
+    /// For etcd2 and fleet, our own follow.
     @Test
     void everySectionHasTheOriginalsNumberOfOptions() {
         assertEquals(
-                List.of(49, 41, 17 + 7, 9, 11),
+                List.of(49, 41 + 4, 17 + 7, 9, 11),
                 List.of(
                         OptionSection.ETCD.options().size(),
                         OptionSection.ETCD2.options().size(),

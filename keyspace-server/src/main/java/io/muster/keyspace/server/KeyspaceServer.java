@@ -118,7 +118,7 @@ public final class KeyspaceServer implements RunningServer {
             MachineRemoval.begin(member);
         }
         if (!membership.founders().contains(member.id())) {
-            member.repeat(() -> warnIfNeverReached(member, config), Duration.ofSeconds(15));
+            member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
         }
         V3Policy policy = V3Guard.policy(config, origin, member);
         V3Runtime v3 = new V3Runtime(member, config.v3(), policy, meters);
@@ -196,11 +196,14 @@ public final class KeyspaceServer implements RunningServer {
         closed.countDown();
     }
 
-    private static void warnIfNeverReached(Member member, ServerConfig config) {
+    private static void warnIfNeverReached(Member member) {
         if (member.status().index() == 0 && member.status().leaderId() == 0) {
             log().warn(
                             "no leader has reached this new member at {}; check --listen-peer-urls, the firewall and the peer certificates, or run etcdctl doctor",
-                            config.peerUrls());
+                            member.members().stream()
+                                    .filter(listed -> listed.id() == member.id())
+                                    .flatMap(listed -> listed.peerUrls().stream())
+                                    .toList());
         }
     }
 

@@ -48,6 +48,7 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
                         .toList(),
                 member.removedCallers(),
                 config.addresses().namesPeers() ? config.peerUrls() : List.of(),
+                member.lacksLog(),
                 config.raft().maxClusterVersion(),
                 member.disk().refusal() != null,
                 Math.max(diskPercent(config.dataDir()), diskPercent(wal)),

@@ -40,13 +40,16 @@ final class ClusterChecks {
         List<Observed> voters = cluster.members().stream()
                 .filter(each -> cluster.voters().contains(each.info().id()))
                 .toList();
-        long reachable = voters.stream().filter(Observed::connected).count();
+        long reachable = voters.stream()
+                .filter(each ->
+                        each.connected() && !each.vitals().map(Vitals::lacksLog).orElse(false))
+                .count();
         int needed = voters.size() / 2 + 1;
         if (!cluster.quorum()) {
             error(
                     "quorum",
-                    "no quorum: " + reachable + " of " + voters.size() + " voters are reachable, and " + needed
-                            + " must agree",
+                    "no quorum: " + reachable + " of " + voters.size() + " voters are reachable and have data, and "
+                            + needed + " must agree",
                     reachable >= needed
                             ? "run etcdctl doctor again after the election; if this persists, read the members' logs"
                             : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");

@@ -74,7 +74,7 @@ final class MemberChecks {
                     "is reachable from only some members",
                     "check the network and the peer certificates: curl "
                             + member.info().peerUrls().getFirst()
-                            + "/version from each member. If its address has changed: etcdctl member update "
+                            + "/version from each member. If its address has changed: ETCDCTL_API=2 etcdctl member update "
                             + member.info().hexId() + " URL");
         } else if (member.info().name().isEmpty()) {
             error(
@@ -82,7 +82,7 @@ final class MemberChecks {
                     "has never started at " + peerUrls,
                     "start it"
                             + (cluster.quorum()
-                                    ? " with " + join() + ". If that URL is wrong: etcdctl member update "
+                                    ? " with " + join() + ". If that URL is wrong: ETCDCTL_API=2 etcdctl member update "
                                             + member.info().hexId() + " URL. To retire it: " + remove
                                     : ""));
         } else {
@@ -107,7 +107,9 @@ final class MemberChecks {
 
     private void progress(MemberFigures figures) {
         long lag = cluster.index() - figures.index();
-        if (lag > MAX_LAG || member.info().name().isEmpty()) {
+        if (lag > MAX_LAG
+                || member.vitals().map(Vitals::lacksLog).orElse(false)
+                || (cluster.quorum() && member.info().name().isEmpty())) {
             warning(
                     "lag",
                     lag > MAX_LAG ? "is " + lag + " entries behind" : "is still joining",
@@ -127,14 +129,22 @@ final class MemberChecks {
     }
 
     private void address(Vitals vitals) {
-        if (!vitals.peerUrls().isEmpty()
+        if (member.info()
+                .peerUrls()
+                .getFirst()
+                .contains("//moving-" + member.info().hexId() + ".invalid")) {
+            warning(
+                    "peer-url",
+                    "waits for its new peer URL, which another member still has",
+                    "start that member after etcdctl readdress, or remove it");
+        } else if (!vitals.peerUrls().isEmpty()
                 && !Set.copyOf(vitals.peerUrls())
                         .equals(Set.copyOf(member.info().peerUrls()))) {
             String configured = String.join(",", vitals.peerUrls());
             warning(
                     "peer-url",
                     "is listed at " + String.join(",", member.info().peerUrls()) + ", but configured for " + configured,
-                    "correct --initial-advertise-peer-urls, or run etcdctl member update "
+                    "correct --initial-advertise-peer-urls, or run ETCDCTL_API=2 etcdctl member update "
                             + member.info().hexId() + " " + configured);
         }
     }

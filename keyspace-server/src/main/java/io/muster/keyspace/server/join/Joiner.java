@@ -38,6 +38,9 @@ public final class Joiner {
     /// How long a member must stay unreachable to be replaced, or reachable for the join to be refused.
     private static final Duration GRACE = Duration.ofSeconds(10);
 
+    /// The units do not restart after this exit code. A retry would replace the live member during its next reboot.
+    private static final int CONFLICT = 75;
+
     private final ServerConfig config;
     private final Candidate self;
     private final List<String> endpoints;
@@ -116,7 +119,9 @@ public final class Joiner {
                 .filter(e -> e.conflict || (plans.isEmpty() && !e.temporary))
                 .findFirst();
         if (lasting.isPresent()) {
-            return refuseIfLasting(String.valueOf(lasting.get().getMessage()));
+            return refuseIfLasting(
+                    String.valueOf(lasting.get().getMessage()),
+                    lasting.get().conflict ? CONFLICT : StartFailure.REFUSED);
         }
         if (plans.isEmpty()) {
             return waitBecause(failures.stream().map(Exception::getMessage).collect(Collectors.joining(". ")));
@@ -152,8 +157,10 @@ public final class Joiner {
             }
             String member = "member " + old.hexId() + " at " + String.join(",", old.peerUrls());
             if (probes.stream().anyMatch(probe -> old.peerUrls().contains(probe.url()) && mayBeLive(probe, plan))) {
-                return refuseIfLasting(member
-                        + " accepts connections, and has this name or peer URL; stop or remove it, or choose others");
+                return refuseIfLasting(
+                        member
+                                + " accepts connections, and has this name or peer URL; stop or remove it, or choose others",
+                        CONFLICT);
             }
             if (!hasLasted(member + " has this name or peer URL, and will be replaced if it stays unreachable for "
                     + GRACE.toSeconds() + " s")) {
@@ -190,10 +197,14 @@ public final class Joiner {
         return Optional.empty();
     }
 
-    // The cluster may not have noticed yet that a member is gone.
     private Optional<Membership> refuseIfLasting(String reason) throws StartFailure {
+        return refuseIfLasting(reason, StartFailure.REFUSED);
+    }
+
+    // The cluster may not have noticed yet that a member is gone.
+    private Optional<Membership> refuseIfLasting(String reason, int exitCode) throws StartFailure {
         if (hasLasted(reason)) {
-            throw refusal(reason);
+            throw new StartFailure(exitCode, List.of("cannot join: " + reason));
         }
         return Optional.empty();
     }

@@ -140,6 +140,13 @@ public final class StoppedDir implements AutoCloseable {
             throw new UnusableDataDir(dataDir + " has the layout of an earlier release, or --wal-dir is inside "
                     + member + "; move the directory away, and restore without --replace");
         }
+        for (Path part : List.of(member, member.resolve("wal"), member.resolve("snap"), member.resolve("v3"))) {
+            if (Files.isSymbolicLink(part)) {
+                throw new UnusableDataDir(
+                        part
+                                + " is a symbolic link, so the new data would be on another disk; move the directory away, and restore without --replace");
+            }
+        }
         LogLocation.checkReplaceable(dataDir, walDir);
         if (walDir != null) {
             Directories.checkWritable(walDir);

@@ -55,8 +55,9 @@ public final class Readdress {
         Map<Long, List<String>> urls = new HashMap<>();
         for (String item : list.split(",", -1)) {
             String[] parts = item.strip().split("=", 2);
-            if (parts.length < 2 || parts[0].isEmpty()) {
-                throw new IllegalArgumentException("'" + item + "' is not of the form NAME=URL");
+            if (parts.length < 2 || parts[0].isEmpty() || !parts[1].contains("://")) {
+                throw new IllegalArgumentException(
+                        "'" + item + "' is not of the form NAME=http://HOST:PORT or NAME=https://HOST:PORT");
             }
             List<MemberInfo> named = members.stream()
                     .filter(member ->

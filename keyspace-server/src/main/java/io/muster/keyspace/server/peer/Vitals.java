@@ -9,6 +9,7 @@ import java.util.Map;
 /// @param connected the IDs of the members to which it has a link
 /// @param removedCallers the IDs of removed members that keep connecting to it
 /// @param peerUrls those of its configuration; empty if that names none
+/// @param lacksLog whether it started without data and does not count for a quorum yet
 /// @param maxVersion the highest cluster version that it supports
 /// @param refusesWrites whether it lacks the disk space or memory for writes
 /// @param diskPercent the used share of its fullest disk
@@ -21,6 +22,7 @@ public record Vitals(
         List<Long> connected,
         List<Long> removedCallers,
         List<String> peerUrls,
+        boolean lacksLog,
         int maxVersion,
         boolean refusesWrites,
         int diskPercent,

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -32,6 +33,7 @@ final class KnownMembers implements ClusterView {
     private final Function<MemberChange, CompletableFuture<CommandOutcome>> change;
     private final Supplier<MemberFigures> figures;
     private final Supplier<PendingAddresses> addresses;
+    private final BooleanSupplier leavingOthers;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
 
     KnownMembers(
@@ -43,7 +45,9 @@ final class KnownMembers implements ClusterView {
             LongSupplier leaderId,
             Function<MemberChange, CompletableFuture<CommandOutcome>> change,
             Supplier<MemberFigures> figures,
-            Supplier<PendingAddresses> addresses) {
+            Supplier<PendingAddresses> addresses,
+            BooleanSupplier leavingOthers) {
+        this.leavingOthers = leavingOthers;
         this.addresses = addresses;
         this.figures = figures;
         this.keyspace = keyspace;
@@ -93,7 +97,10 @@ final class KnownMembers implements ClusterView {
 
     @Override
     public void thisMemberIsGone() {
-        gone.complete(null);
+        // Until it has applied its recovery, a survivor calls its former peers, which may have been recovered too.
+        if (!leavingOthers.getAsBoolean()) {
+            gone.complete(null);
+        }
     }
 
     @Override

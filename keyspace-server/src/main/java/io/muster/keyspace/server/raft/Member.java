@@ -216,6 +216,11 @@ public final class Member implements MemberView, AutoCloseable {
         return claim.holds() ? claim.history().id() : 0;
     }
 
+    /// Whether it started without data and does not count for a quorum yet.
+    public boolean lacksLog() {
+        return !parts.engine.counts();
+    }
+
     /// The removed members that keep connecting.
     public List<Long> removedCallers() {
         return parts.links.removedCallers();

@@ -16,6 +16,7 @@ import io.muster.keyspace.server.peer.Vitals;
 import io.muster.keyspace.server.process.ProcessMeters;
 import io.muster.keyspace.server.raft.engine.AppendMeter;
 import io.muster.keyspace.server.raft.engine.EngineSettings;
+import io.muster.keyspace.server.raft.engine.ForcedGroup;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.MicroRaftEngine;
 import io.muster.keyspace.store.Store;
@@ -68,6 +69,7 @@ final class MemberParts {
         this.membership = settings.membership();
         this.settings = settings.raft();
         this.storage = storage;
+        long forced = ForcedGroup.lastIndex(storage);
         this.store = new Store(this.settings.watchHistory());
         this.links = new MemberLinks(this::clusterVersion);
         long self = membership.self().id();
@@ -142,7 +144,8 @@ final class MemberParts {
                 () -> engine.status().leaderId(),
                 this::change,
                 this::ownFigures,
-                mover::pending);
+                mover::pending,
+                () -> forced > 0 && engine.status().index() < forced);
         // Members that a forced start has left behind could still commit writes until they have stopped.
         var _ = known.gone().thenRun(links::mute);
         this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);

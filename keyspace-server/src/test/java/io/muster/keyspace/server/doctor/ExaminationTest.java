@@ -23,6 +23,7 @@ class ExaminationTest {
         boolean connected = true;
         boolean learner;
         boolean refuses;
+        boolean lacksLog;
         long index = INDEX;
         long skew;
         long delay;
@@ -42,6 +43,7 @@ class ExaminationTest {
                     List.of(),
                     removed,
                     peerUrls,
+                    lacksLog,
                     3,
                     refuses,
                     disk,
@@ -77,6 +79,7 @@ class ExaminationTest {
         assertEquals("error member-down 3", findings(third -> third.connected = false));
         assertEquals("warning peer-url 3", findings(third -> third.peerUrls = List.of("http://new:2380")));
         assertEquals("warning lag 3", findings(third -> third.index = INDEX - 1001));
+        assertEquals("warning lag 3", findings(third -> third.lacksLog = true));
         assertEquals("warning disk-space 3", findings(third -> third.disk = 90));
         assertEquals("warning slow-disk 3", findings(third -> third.trouble = "slow"));
         assertEquals("error writes-refused 3", findings(third -> {

@@ -9,6 +9,7 @@ import io.muster.keyspace.server.log.Storage;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,11 +43,25 @@ public final class ForcedGroup {
                         .orElse(0L)
                 : recovered.entries().getLast().index();
         LOG.warn("forcing a new cluster of member {} alone, from Raft index {} on", self, last + 1);
-        GroupChangeEntry alone = new GroupChangeEntry(GroupStep.PROMOTE, self, List.of(self), List.of(self));
-        storage.log().append(new LogRecord.Entry(last + 1, term, alone.encoded()));
+
+        storage.log().append(new LogRecord.Entry(last + 1, term, alone(self).encoded()));
         storage.log().append(new LogRecord.Entry(last + 2, term, farewell(identity, now, more)));
         // No other member is left that could send a log.
         storage.setLacking(false);
+    }
+
+    /// The index of the last entry that [#write] has appended; 0 if it is not among the recovered entries.
+    public static long lastIndex(Storage storage) {
+        byte[] alone = alone(new MemberEndpoint(storage.identity().memberId())).encoded();
+        return storage.recovered().entries().stream()
+                .filter(entry -> Arrays.equals(entry.payload(), alone))
+                .mapToLong(entry -> entry.index() + 1)
+                .max()
+                .orElse(0);
+    }
+
+    private static GroupChangeEntry alone(MemberEndpoint self) {
+        return new GroupChangeEntry(GroupStep.PROMOTE, self, List.of(self), List.of(self));
     }
 
     private static byte[] farewell(MemberIdentity identity, Instant now, List<Command> more) {
