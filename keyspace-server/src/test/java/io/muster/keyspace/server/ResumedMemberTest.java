@@ -60,7 +60,7 @@ class ResumedMemberTest {
         assertEquals(
                 "--initial-advertise-peer-urls ignored, because " + data + " holds member " + id + " of cluster "
                         + Long.toHexString(CLUSTER.clusterId()) + " at http://h1:1; etcdctl member update " + id
-                        + " URL moves it, another --data-dir starts another member",
+                        + " URL moves it (without a quorum: etcdctl readdress), another --data-dir starts another member",
                 ResumedMember.warning(config("--initial-advertise-peer-urls=http://h9:1"), IDENTITY)
                         .orElseThrow());
     }
