@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// The command `doctor`. It merges the findings of all members that it reaches, because each sees only its own links.
 final class DoctorCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final List<String> NEED_QUORUM = List.of("quorum", "member-down", "peer-url");
 
     private final Cluster cluster;
     private final Terminal terminal;
@@ -114,8 +115,7 @@ final class DoctorCommand {
                                 "check its log, its network and its peer certificates"));
             }
             view.findings().stream()
-                    .filter(finding -> quorum == view.quorum()
-                            || !List.of("quorum", "member-down").contains(finding.check()))
+                    .filter(finding -> quorum == view.quorum() || !NEED_QUORUM.contains(finding.check()))
                     .forEach(finding -> merged.merge(
                             finding.check() + " " + finding.member(),
                             finding,

@@ -50,8 +50,9 @@ final class MemberChecks {
         if (cluster.divergence().otherHistory().contains(id)) {
             error(
                     "divergence",
-                    "has another history, or another server has taken its peer URL " + peerUrls,
-                    "check which server runs there. If its data is not needed, " + replace);
+                    "has another history, or another server responds at its peer URL",
+                    "after a change of addresses, run etcdctl readdress with the same list on all members. Otherwise"
+                            + " check which server runs at " + peerUrls + "; if its data is not needed, " + replace);
         } else if (cluster.divergence().otherData().contains(id)) {
             error(
                     "divergence",
