@@ -237,7 +237,7 @@ class HistoriesTest {
         eventually("a member to stop", () -> !cluster.halts().isEmpty());
         assertEquals(1, cluster.halts().size(), cluster.halts()::toString);
         String line = cluster.halts().getFirst();
-        assertTrue(line.contains("belongs to another history") && line.contains("etcdctl member remove"), line);
+        assertTrue(line.contains("belongs to another history") && line.contains("--join"), line);
         assertFalse(cluster.reachable().contains(id), line);
         eventually("another member to report it", () -> cluster.reachable().stream()
                 .anyMatch(other ->
