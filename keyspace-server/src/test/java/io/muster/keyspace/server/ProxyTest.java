@@ -9,11 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.process.StartFailure;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -100,6 +103,14 @@ class ProxyTest {
         assertEquals(501, servers.put(proxy, "/a", "1"));
         assertEquals("", servers.send("DELETE", proxy, "/v2/keys/a", "", "").body());
         assertEquals(404, get("/v2/keys/a").statusCode());
+        try (Socket late = new Socket(InetAddress.getLoopbackAddress(), proxy.client())) {
+            late.setSoTimeout(60_000);
+            late.getOutputStream()
+                    .write("PUT /v2/keys/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 7\r\n\r\n"
+                            .getBytes(StandardCharsets.UTF_8));
+            String response = new String(late.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertTrue(response.contains("Connection: close"), response);
+        }
     }
 
     @Test

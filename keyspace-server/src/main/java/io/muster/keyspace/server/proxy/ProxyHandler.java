@@ -71,6 +71,8 @@ final class ProxyHandler extends EntryHandler {
                 && !request.getMethod().equals("GET")
                 && !path.decoded().equals(METRICS)
                 && !GatewayPaths.isRead(path.decoded())) {
+            // Jetty closes the connection if the body is still to come, so the client must not reuse it.
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
             answer(501, "", response, callback);
             return null;
         }
