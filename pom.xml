@@ -26,6 +26,7 @@
     <module>mvcc</module>
     <module>client</module>
     <module>keyspace-server</module>
+    <module>embedded</module>
     <module>cloud-config</module>
     <module>discovery-server</module>
     <module>node-agent</module>
@@ -214,6 +215,18 @@
         <groupId>io.muster</groupId>
         <artifactId>dist</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>embedded</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
 
       <dependency>

@@ -76,6 +76,10 @@
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>embedded</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -93,7 +97,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>awaitility,hamcrest,common,mvcc</includeArtifactIds>
+              <includeArtifactIds>awaitility,hamcrest,common,mvcc,embedded</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>

@@ -1,5 +1,7 @@
 package io.muster.discovery;
 
+import io.muster.keyspace.server.tls.TlsFiles;
+
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.muster.discovery.backend.Backend;
@@ -128,6 +130,7 @@ public final class DiscoveryServer implements AutoCloseable {
 
     /// Runs a server until SIGTERM or SIGINT.
     public static void main(String[] args) {
+TlsFiles.acceptAnyServerName();
         StopSignal.runAndExit(() -> run(List.of(args)));
     }
 

@@ -1,5 +1,12 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.server.raft.MemberView;
+import io.muster.keyspace.server.tls.TlsFiles;
+
+import io.muster.keyspace.server.raft.Machine;
+
+import java.time.Duration;
+
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -88,7 +95,8 @@ public final class KeyspaceServer implements RunningServer {
         // The JDK would dial a peer's old address for 30 s after its name has got a new one.
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
-        ProcessName.take();
+        TlsFiles.acceptAnyServerName();
+ProcessName.take();
         LeveledLogs.install();
         StopSignal.runAndExit(() -> run(List.of(args)));
     }
@@ -102,8 +110,7 @@ public final class KeyspaceServer implements RunningServer {
             Membership membership,
             ServerTlsSetup tls,
             ClientSockets sockets,
-            @Nullable WrittenState written)
-            throws StartFailure {
+            @Nullable WrittenState written, Machine machine) throws StartFailure {
         log().info(
                         "starting member {} in cluster {}",
                         membership.self().hexId(),
@@ -111,7 +118,7 @@ public final class KeyspaceServer implements RunningServer {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         meters.config().namingConvention(new EtcdMeterNames());
         String origin = origin(config);
-        Member member = startMember(config, membership, tls, written, meters);
+        Member member = startMember(config, membership, tls, written, machine, meters);
         ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
         MachineStart.configure(config.source(), membership, member.keyspace());
         if (config.dialect() == Dialect.V0_4) {
@@ -174,8 +181,14 @@ public final class KeyspaceServer implements RunningServer {
         return member.status();
     }
 
-    @Override
-    public void awaitStop() throws InterruptedException {
+    /// The running member.
+public MemberView view() { return member; }
+
+/// Whether it has stopped, which a removed member does by itself.
+public boolean isStopped() { return closed.getCount() == 0; }
+
+@Override
+public void awaitStop() throws InterruptedException {
         closed.await();
     }
 
@@ -310,8 +323,7 @@ public final class KeyspaceServer implements RunningServer {
             ServerConfig config,
             Membership membership,
             ServerTlsSetup tls,
-            @Nullable WrittenState written,
-            MeterRegistry meters)
+            @Nullable WrittenState written, Machine machine, MeterRegistry meters)
             throws StartFailure {
         List<PeerPort.Listen> listen = config.addresses().listenPeers().stream()
                 .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
@@ -336,8 +348,7 @@ public final class KeyspaceServer implements RunningServer {
                             peerPort,
                             config.forceNewCluster(),
                             OffsetClock.ofProcess(),
-                            written),
-                    meters);
+                            written), machine, meters);
             v3Roots.complete(new V3Roots(member));
             return member;
         } catch (UnusableDataDir | ListenFailure e) {

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.server.raft.Machine;
+
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
@@ -38,6 +40,11 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     /// @throws StartFailure with a line for the user; nothing stays open
     /// @throws InterruptedException when interrupted while waiting; nothing stays open
     static RunningServer start(ServerConfig given) throws StartFailure, InterruptedException {
+return start(given, Machine.REAL);
+}
+
+/// The same, with the machine that a member runs on.
+static RunningServer start(ServerConfig given, Machine machine) throws StartFailure, InterruptedException {
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         given.logging().levels().apply();
         StartLog.greet(given, log);
@@ -63,7 +70,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             ClientSockets.checkPeers(config.addresses().listenPeers());
             return switch (ClusterStart.find(config, tls.toPeers())) {
                 case StartRole.Member member ->
-                    KeyspaceServer.start(config, member.membership(), tls, sockets, written);
+                    KeyspaceServer.start(config, member.membership(), tls, sockets, written, machine);
                 case StartRole.Proxy _ -> {
                     log.info("discovery cluster full, falling back to proxy");
                     yield ProxyServer.start(config, tls, sockets);

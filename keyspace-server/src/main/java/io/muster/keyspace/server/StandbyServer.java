@@ -1,5 +1,7 @@
 package io.muster.keyspace.server;
 
+import io.muster.keyspace.server.raft.Machine;
+
 import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -124,7 +126,7 @@ public final class StandbyServer implements RunningServer {
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
         try {
             ClientSockets.checkPeers(config.addresses().listenPeers());
-            current = KeyspaceServer.start(config, membership, tls, sockets, null);
+            current = KeyspaceServer.start(config, membership, tls, sockets, null, Machine.REAL);
             return current;
         } catch (StartFailure | RuntimeException e) {
             sockets.close();

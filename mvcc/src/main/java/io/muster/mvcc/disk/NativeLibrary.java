@@ -1,5 +1,7 @@
 package io.muster.mvcc.disk;
 
+import java.net.URL;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
@@ -15,7 +17,13 @@ final class NativeLibrary {
     private NativeLibrary() {}
 
     static synchronized void load() {
-        Path directory = besideJar();
+        URL jar = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
+if (!jar.getProtocol().equals("file")) {
+// nested in the jar of a program that embeds Muster
+RocksDB.loadLibrary();
+return;
+}
+Path directory = beside(jar);
         try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjni*")) {
             if (libraries.iterator().hasNext()) {
                 RocksDB.loadLibrary(List.of(directory.toString()));
@@ -29,9 +37,7 @@ final class NativeLibrary {
         }
     }
 
-    private static Path besideJar() {
-        try {
-            var jar = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
+    private static Path beside(URL jar) { try {
             return Path.of(jar.toURI()).resolveSibling(".").normalize();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);

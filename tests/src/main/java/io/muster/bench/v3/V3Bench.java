@@ -31,6 +31,7 @@ public final class V3Bench {
         trials.add(LoadTrial.v2Writes());
         trials.add(TlsTrial.warm());
         trials.add(new GetCommandTrial());
-        return trials;
+        trials.add(new EmbeddedTrial());
+return trials;
     }
 }

@@ -3,8 +3,8 @@ package io.muster.keyspace.server.log;
 /// The end of the process after a fault that makes it unsafe to continue. A disk that has failed once may
 /// have lost data that it should keep, and may still report success on the next try.
 public interface Halt {
-    /// Ends the process at once, with this as its last line. Returns only in tests; the caller must then stop
-    /// by itself.
+    /// Ends the process at once, with this as its last line. Returns only in tests and embedded members; the
+/// caller must then stop by itself.
     void halt(String line);
 
     /// Ends the JVM without its shutdown hooks, which could still acknowledge writes.

@@ -15,9 +15,7 @@ import org.slf4j.simple.SimpleServiceProvider;
 /// A provider of slf4j's simple log, whose level and format can be changed at run time. Loggers of other
 /// libraries never log more than their configured level.
 public final class LeveledLogs extends SimpleServiceProvider {
-    private static final int AS_CONFIGURED = -1;
-
-    private static volatile Levels levels = new Levels(AS_CONFIGURED, Map.of());
+    
 
     private static volatile boolean json;
 
@@ -30,22 +28,14 @@ public final class LeveledLogs extends SimpleServiceProvider {
         System.setProperty("slf4j.internal.verbosity", "WARN");
     }
 
-    /// @param all the level of packages without their own; null for their configured level
-    /// @param byPackage the levels as slf4j's numbers
-    static void setLevels(@Nullable LogLevel all, Map<String, Integer> byPackage) {
-        levels = new Levels(all == null ? AS_CONFIGURED : all.severityMin(), Map.copyOf(byPackage));
-    }
+    
 
     /// Writes each line as an object from now on, as etcd does with `--logger=zap`.
     public static void writeJson() {
         json = true;
     }
 
-    private record Levels(int all, Map<String, Integer> byPackage) {
-        int severityMin(String packageName) {
-            return byPackage.isEmpty() ? all : byPackage.getOrDefault(packageName, all);
-        }
-    }
+    
 
     @Override
     public ILoggerFactory getLoggerFactory() {
@@ -92,8 +82,8 @@ public final class LeveledLogs extends SimpleServiceProvider {
 
         @Override
         protected boolean isLevelEnabled(int severity) {
-            int min = levels.severityMin(packageName);
-            if (min == AS_CONFIGURED) {
+            int min = LogThresholds.severityMin(packageName);
+            if (min == LogThresholds.AS_CONFIGURED) {
                 return super.isLevelEnabled(severity);
             }
             return severity >= min && (ours || super.isLevelEnabled(severity));

@@ -38,6 +38,6 @@ public enum LogLevel {
 
     /// Sets the level of the whole process.
     public void apply() {
-        LeveledLogs.setLevels(this, Map.of());
+        LogThresholds.set(this, Map.of());
     }
 }

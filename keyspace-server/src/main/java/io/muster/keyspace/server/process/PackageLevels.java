@@ -85,7 +85,7 @@ public record PackageLevels(@Nullable LogLevel all, Map<String, LogLevel> byPack
     /// Sets the levels of the whole process.
     public void apply() {
         if (!equals(NONE)) {
-            LeveledLogs.setLevels(
+            LogThresholds.set(
                     all,
                     byPackage.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
                             .severityMin())));

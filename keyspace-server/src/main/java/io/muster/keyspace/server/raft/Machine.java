@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.raft;
 
+import io.muster.keyspace.server.peer.FrameFilter;
+import io.muster.keyspace.server.peer.SocketLinks;
+
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.Disk;
 import io.muster.keyspace.server.log.FileDisk;
@@ -29,7 +32,10 @@ public record Machine(
         Heap heap,
         PeerNetwork network,
         Halt halt) {
-    static final Machine REAL = new Machine(
+    private static final int EMBEDDED_LOG_BYTES = 8 << 20;
+
+/// A process that belongs to the member.
+public static final Machine REAL = new Machine(
             Scheduler.SYSTEM,
             DataDir::open,
             new FileDisk(),
@@ -40,7 +46,14 @@ public record Machine(
             PeerNetwork.SOCKETS,
             Halt.process());
 
-    /// This process's machine, with a sentence added to the last line of a halt.
+    /// Another program's process. The member neither manages its heap nor ends it, and keeps little log in memory.
+public static Machine embedded(FrameFilter filter, Halt halt) {
+return new Machine(REAL.scheduler, REAL.files, REAL.disk, REAL.v3Disk, new SegmentSizes(REAL.segments.first(), EMBEDDED_LOG_BYTES),
+new EngineSizes(REAL.sizes.snapshotBytes(), EMBEDDED_LOG_BYTES, REAL.sizes.partBytes()), new Heap.Unmanaged(REAL.heap.mostBytes()),
+(settings, receiver, meters) -> new SocketLinks(settings, filter, receiver, meters), halt);
+}
+
+/// This process's machine, with a sentence added to the last line of a halt.
     public static Machine advising(String advice) {
         return new Machine(
                 REAL.scheduler,

@@ -42,16 +42,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     /// Starts a member, new or from its data directory, without waiting for a leader. What it knew to be
-    /// committed can then be read. A disk fault at run time ends the process.
+    /// committed can then be read. A disk fault at run time calls the machine's halt.
     ///
     /// @param meters the registry for the meters of log, peers and group, under etcd's names
     /// @throws UnusableDataDir when the data directory belongs to another member, is in use, or is damaged
     /// @throws ListenFailure when the member cannot listen on a peer address
-    public static Member start(MemberSettings settings, MeterRegistry meters) {
-        return start(settings, Machine.REAL, meters);
-    }
-
-    /// Starts a member on another machine than this one.
     public static Member start(MemberSettings settings, Machine machine, MeterRegistry meters) {
         Storage storage = MemberStorage.open(settings, machine, meters);
         try {

@@ -30,6 +30,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final EngineTransport transport;
     private final GrantedVote vote;
     private final EngineHalt halt;
+private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final EngineSettings settings;
     private final Scheduler scheduler;
     private final EngineThread thread;
@@ -134,29 +135,28 @@ public final class MicroRaftEngine implements RaftEngine {
                     store.lookForRoom();
                 },
                 settings.heartbeat());
-        CompletableFuture<Void> started = new CompletableFuture<>();
+        
         // One task, because another member can make this one a candidate at any moment, and those apply nothing.
-        thread.submit(() -> recover(started));
+        thread.submit(this::recover);
         thread.loop().start();
         return started;
     }
 
-    private void recover(CompletableFuture<Void> started) {
+    private void recover() {
         try {
             watchdog.excuse(() -> restore.recover(machine));
         } catch (RuntimeException | Error fault) {
-            startedWith(fault, started);
-            return;
+            startedWith(fault); return;
         }
         thread.withoutQueueing(() -> {
             var _ = node.node()
                     .start()
                     .thenRun(this::applyWhatIsCommitted)
-                    .whenComplete((_, fault) -> startedWith(fault, started));
+                    .whenComplete((_, fault) -> startedWith(fault));
         });
     }
 
-    private void startedWith(@Nullable Throwable fault, CompletableFuture<Void> started) {
+    private void startedWith(@Nullable Throwable fault) {
         if (fault == null) {
             started.complete(null);
         } else {
@@ -394,5 +394,6 @@ public final class MicroRaftEngine implements RaftEngine {
     public void halt(Throwable fault) {
         thread.loop().stopNow();
         halt.once(fault);
+started.completeExceptionally(fault);
     }
 }
