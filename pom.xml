@@ -189,13 +189,6 @@
       </dependency>
       <dependency>
         <groupId>io.muster</groupId>
-        <artifactId>etcdctl</artifactId>
-        <version>${project.version}</version>
-        <type>test-jar</type>
-        <scope>test</scope>
-      </dependency>
-      <dependency>
-        <groupId>io.muster</groupId>
         <artifactId>fleet</artifactId>
         <version>${project.version}</version>
       </dependency>

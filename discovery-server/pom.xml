@@ -62,5 +62,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

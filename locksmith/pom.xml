@@ -32,17 +32,6 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>etcdctl</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
-      <artifactId>etcdctl</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.muster</groupId>
       <artifactId>common</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
@@ -50,6 +39,17 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>keyspace</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>embedded</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -1,7 +1,5 @@
 package io.muster.discovery;
 
-import io.muster.keyspace.server.tls.TlsFiles;
-
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.muster.discovery.backend.Backend;
@@ -36,6 +34,7 @@ import io.muster.grpc.GrpcPort;
 import io.muster.keyspace.server.crypto.NativeProvider;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
+import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.Limit;
 import io.muster.keyspace.server.web.PortUsage;
@@ -130,7 +129,7 @@ public final class DiscoveryServer implements AutoCloseable {
 
     /// Runs a server until SIGTERM or SIGINT.
     public static void main(String[] args) {
-TlsFiles.acceptAnyServerName();
+        TlsFiles.acceptAnyServerName();
         StopSignal.runAndExit(() -> run(List.of(args)));
     }
 

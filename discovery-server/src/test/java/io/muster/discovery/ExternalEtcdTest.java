@@ -6,10 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.muster.embedded.MusterCluster;
+import io.muster.embedded.MusterExtension;
 import io.muster.keyspace.fixture.TestAuthority;
-import io.muster.keyspace.server.KeyspaceServer;
-import io.muster.keyspace.server.RunningServer;
-import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Ports;
 import java.io.IOException;
@@ -23,37 +22,27 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tokens in an external etcd.
 @Tag("integration")
+@ExtendWith(MusterExtension.class)
 class ExternalEtcdTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private static KeyspaceServer etcd;
     private static String etcdUrl;
     private static LocalService service;
 
     @BeforeAll
-    static void start(@TempDir Path directory) throws Exception {
-        etcdUrl = "http://127.0.0.1:" + Ports.free();
-        String peer = "http://127.0.0.1:" + Ports.free();
-        etcd = (KeyspaceServer) RunningServer.start(ServerConfig.parse(
-                List.of(
-                        "--data-dir=" + directory,
-                        "--listen-client-urls=" + etcdUrl,
-                        "--advertise-client-urls=" + etcdUrl,
-                        "--listen-peer-urls=" + peer,
-                        "--initial-advertise-peer-urls=" + peer,
-                        "--initial-cluster=default=" + peer),
-                Map.of()));
+    static void start(MusterCluster etcd) throws Exception {
+        etcdUrl = etcd.clientUrls().getFirst().toString();
         // Nothing listens at the first address.
         service = LocalService.start("--etcd", "http://127.0.0.1:" + Ports.free() + "," + etcdUrl);
     }
@@ -61,7 +50,7 @@ class ExternalEtcdTest {
     @AfterAll
     static void stop() {
         service.close();
-        etcd.close();
+
         HTTP.shutdownNow();
     }
 

@@ -1,98 +1,131 @@
 package io.muster.embedded;
 
-import java.util.stream.Stream;
-import java.nio.file.Files;
 import io.muster.keyspace.server.log.DataDir;
-import java.util.ArrayList;
-import java.net.URI;
+import io.muster.keyspace.server.log.Directories;
 import io.muster.keyspace.server.tls.SelfSigned;
-import java.nio.file.Path;
-import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.time.InstantSource;
+import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
-import java.util.stream.IntStream;
-import io.muster.keyspace.server.tls.TlsFiles;
-import java.util.Set;
-import java.nio.file.attribute.PosixFilePermissions;
-
-import io.muster.keyspace.server.log.Directories;
+import java.net.URI;
 import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster's directory, with one data directory per member, and the ports that belong to those.
 final class ClusterDirectory implements AutoCloseable {
-// A second attempt on a file lock would release this process's first lock.
-private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+    // A second attempt on a file lock would release this process's first lock.
+    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
-private final Path root;
-private final boolean temporary;
-private final List<Seat> seats = new ArrayList<>();
-private boolean created;
+    private final Path root;
+    private final boolean temporary;
+    private final List<Seat> seats = new ArrayList<>();
+    private boolean created;
 
-/// The name, data directory and ports of one member.
-record Seat(String name, Path dataDir, PortLease ports) {}
+    /// The name, data directory and ports of one member.
+    record Seat(String name, Path dataDir, PortLease ports) {}
 
-/// @param persistent null for a temporary directory
-ClusterDirectory(@Nullable Path persistent) throws IOException {
-if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
-throw new MusterException("Muster needs POSIX file permissions, which " + System.getProperty("os.name") + " lacks; use Linux, for example in WSL");
-}
-if (persistent != null) { Directories.checkWritable(persistent); }
-temporary = persistent == null;
-root = (persistent == null ? Files.createTempDirectory("muster-embedded-") : Files.createDirectories(persistent)).toRealPath();
-if (!OPEN.add(root)) {
-throw new MusterException(root + " is in use by another cluster; close that, or choose another directory");
-}
-}
+    /// @param persistent null for a temporary directory
+    ClusterDirectory(@Nullable Path persistent) throws IOException {
+        if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
+            throw new MusterException("Muster needs POSIX file permissions, which " + System.getProperty("os.name")
+                    + " lacks; use Linux, for example in WSL");
+        }
+        if (persistent != null) {
+            Directories.checkWritable(persistent);
+        }
+        temporary = persistent == null;
+        root = (persistent == null
+                        ? Files.createTempDirectory("muster-embedded-")
+                        : Files.createDirectories(persistent))
+                .toRealPath();
+        if (!OPEN.add(root)) {
+            throw new MusterException(root + " is in use by another cluster; close that, or choose another directory");
+        }
+    }
 
-/// Reserves the ports of the existing members, or free ones for a new cluster.
-List<Seat> reserve(int members, String peerScheme) throws IOException {
-List<String> names = IntStream.rangeClosed(1, members).mapToObj(number -> "m" + number).toList();
-List<String> found;
-try (Stream<Path> files = Files.list(root)) {
-found = files.map(file -> file.getFileName().toString()).filter(name -> name.matches("m\\d+|member")).sorted().toList();
-}
-if (!found.isEmpty() && !found.equals(names)) {
-throw new MusterException(root + " contains " + found + ", but members(" + members + ") needs " + names + "; set the original number of members, or choose another directory");
-}
-created = found.isEmpty();
-for (String name : names) {
-Path dataDir = root.resolve(name);
-// Creating it fails if another process has just done so.
-seats.add(created ? new Seat(name, Files.createDirectory(dataDir, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))), PortLease.any()) : new Seat(name, dataDir, storedPorts(dataDir, peerScheme)));
-}
-return List.copyOf(seats);
-}
+    /// Reserves the ports of the existing members, or free ones for a new cluster.
+    List<Seat> reserve(int members, String peerScheme) throws IOException {
+        List<String> names = IntStream.rangeClosed(1, members)
+                .mapToObj(number -> "m" + number)
+                .toList();
+        List<String> found;
+        try (Stream<Path> files = Files.list(root)) {
+            found = files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("m\\d+|member"))
+                    .sorted()
+                    .toList();
+        }
+        if (!found.isEmpty() && !found.equals(names)) {
+            throw new MusterException(root + " contains " + found + ", but members(" + members + ") needs " + names
+                    + "; set the original number of members, or choose another directory");
+        }
+        created = found.isEmpty();
+        for (String name : names) {
+            Path dataDir = root.resolve(name);
+            // Creating it fails if another process has just done so.
+            seats.add(
+                    created
+                            ? new Seat(
+                                    name,
+                                    Files.createDirectory(
+                                            dataDir,
+                                            PosixFilePermissions.asFileAttribute(
+                                                    PosixFilePermissions.fromString("rwx------"))),
+                                    PortLease.any())
+                            : new Seat(name, dataDir, storedPorts(dataDir, peerScheme)));
+        }
+        return List.copyOf(seats);
+    }
 
-/// The cluster's self-signed certificate, which is created once.
-TlsFiles certificate() throws UnusableTls {
-return SelfSigned.in(root.resolve("tls"), List.of(PortLease.HOST, "localhost"), 20, InstantSource.system());
-}
+    /// The cluster's self-signed certificate, which is created once.
+    TlsFiles certificate() throws UnusableTls {
+        return SelfSigned.in(root.resolve("tls"), List.of(PortLease.HOST, "localhost"), 20, InstantSource.system());
+    }
 
-/// Deletes the members of a cluster whose first start has failed.
-void discardIfNew() throws IOException {
-if (created) {
-for (Seat seat : seats) { Directories.delete(seat.dataDir()); }
-}
-}
+    /// Deletes the members of a cluster whose first start has failed.
+    void discardIfNew() throws IOException {
+        if (created) {
+            for (Seat seat : seats) {
+                Directories.delete(seat.dataDir());
+            }
+        }
+    }
 
-@Override
-public void close() throws IOException {
-OPEN.remove(root);
-for (Seat seat : seats) { seat.ports().close(); }
-if (temporary) { Directories.delete(root); }
-}
+    @Override
+    public void close() throws IOException {
+        OPEN.remove(root);
+        for (Seat seat : seats) {
+            seat.ports().close();
+        }
+        if (temporary) {
+            Directories.delete(root);
+        }
+    }
 
-private static PortLease storedPorts(Path dataDir, String scheme) throws IOException {
-URI peer = DataDir.inspect(dataDir)
-.flatMap(identity -> identity.members().stream().filter(member -> member.id() == identity.memberId()).findFirst())
-.map(member -> URI.create(member.peerUrls().getFirst()))
-.orElseThrow(() -> new MusterException(dataDir + " contains no member; restore it, or choose another directory"));
-if (!PortLease.HOST.equals(peer.getHost()) || !scheme.equals(peer.getScheme())) {
-throw new MusterException("the member in " + dataDir + " has the peer URL " + peer + ", not one at " + scheme + "://" + PortLease.HOST + "; use its original peer TLS flags, or run etcdctl readdress");
-}
-return PortLease.of(peer.getPort()).orElseThrow(() -> new MusterException("the member in " + dataDir + " needs the ports " + (peer.getPort() - 1) + " to " + (peer.getPort() + 1) + "; stop what uses them, which may be the same cluster in another process"));
-}
+    private static PortLease storedPorts(Path dataDir, String scheme) throws IOException {
+        URI peer = DataDir.inspect(dataDir)
+                .flatMap(identity -> identity.members().stream()
+                        .filter(member -> member.id() == identity.memberId())
+                        .findFirst())
+                .map(member -> URI.create(member.peerUrls().getFirst()))
+                .orElseThrow(() ->
+                        new MusterException(dataDir + " contains no member; restore it, or choose another directory"));
+        if (!PortLease.HOST.equals(peer.getHost()) || !scheme.equals(peer.getScheme())) {
+            throw new MusterException("the member in " + dataDir + " has the peer URL " + peer + ", not one at "
+                    + scheme + "://" + PortLease.HOST + "; use its original peer TLS flags, or run etcdctl readdress");
+        }
+        return PortLease.of(peer.getPort())
+                .orElseThrow(() -> new MusterException("the member in " + dataDir + " needs the ports "
+                        + (peer.getPort() - 1) + " to " + (peer.getPort() + 1)
+                        + "; stop what uses them, which may be the same cluster in another process"));
+    }
 }

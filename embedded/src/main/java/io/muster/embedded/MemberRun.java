@@ -1,65 +1,76 @@
 package io.muster.embedded;
 
-import io.muster.keyspace.server.KeyspaceServer;
-import java.util.concurrent.CompletionException;
-import io.muster.keyspace.server.config.ServerConfig;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.RunningServer;
-import io.muster.keyspace.server.raft.MemberView;
-import java.util.concurrent.TimeUnit;
 import io.muster.keyspace.ErrorCode;
-
-import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.Outcome;
+import io.muster.keyspace.server.KeyspaceServer;
+import io.muster.keyspace.server.RunningServer;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.raft.Machine;
+import io.muster.keyspace.server.raft.MemberView;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /// A member from one start to its stop.
 final class MemberRun {
-private static final long READ_TIMEOUT_MILLIS = 500;
+    private static final long READ_TIMEOUT_MILLIS = 500;
 
-private final String name;
-private final CompletableFuture<String> halted = new CompletableFuture<>();
-private final CompletableFuture<KeyspaceServer> server = new CompletableFuture<>();
+    private final String name;
+    private final CompletableFuture<String> halted = new CompletableFuture<>();
+    private final CompletableFuture<KeyspaceServer> server = new CompletableFuture<>();
 
-/// Returns when the member listens.
-///
-/// @param connected whether it may exchange messages with other members
-MemberRun(ServerConfig config, BooleanSupplier connected) {
-name = config.name();
-Machine machine = Machine.embedded((_, _) -> connected.getAsBoolean() && !halted.isDone(), halted::complete);
-Waits.uninterrupted("start member " + name, () -> server.complete(open(config, machine)));
-// The thread that has met the fault is among those that closing waits for.
-var _ = halted.thenRunAsync(server.join()::close, Thread.ofPlatform().name("muster: halt " + name)::start);
-}
+    /// Returns when the member listens.
+    ///
+    /// @param connected whether it may exchange messages with other members
+    MemberRun(ServerConfig config, BooleanSupplier connected) {
+        name = config.name();
+        Machine machine = Machine.embedded((_, _) -> connected.getAsBoolean() && !halted.isDone(), halted::complete);
+        Waits.uninterrupted("start member " + name, () -> server.complete(open(config, machine)));
+        // The thread that has met the fault is among those that closing waits for.
+        var _ = halted.thenRunAsync(server.join()::close, Thread.ofPlatform().name("muster: halt " + name)::start);
+    }
 
-boolean isRunning() { return !halted.isDone() && !server.join().isStopped(); }
+    boolean isRunning() {
+        return !halted.isDone() && !server.join().isStopped();
+    }
 
-Optional<MusterException> fault() {
-return halted.isDone() ? Optional.of(new MusterException(name + ": " + halted.join())) : Optional.empty();
-}
+    Optional<MusterException> fault() {
+        return halted.isDone() ? Optional.of(new MusterException(name + ": " + halted.join())) : Optional.empty();
+    }
 
-MemberView view() { return server.join().view(); }
+    MemberView view() {
+        return server.join().view();
+    }
 
-/// Whether a quorum confirms that this member is up to date.
-boolean hasQuorum() {
-return isRunning() && view().status().leaderId() != 0 && view().keyspace().get(MemberView.BARRIER)
-.thenApply(outcome -> !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL))
-.completeOnTimeout(false, READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).join();
-}
+    /// Whether a quorum confirms that this member is up to date.
+    boolean hasQuorum() {
+        return isRunning()
+                && view().status().leaderId() != 0
+                && view().keyspace()
+                        .get(MemberView.BARRIER)
+                        .thenApply(outcome ->
+                                !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL))
+                        .completeOnTimeout(false, READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                        .join();
+    }
 
-void stop() { Waits.uninterrupted("stop member " + name, server.join()::close); }
+    void stop() {
+        Waits.uninterrupted("stop member " + name, server.join()::close);
+    }
 
-private static KeyspaceServer open(ServerConfig config, Machine machine) {
-try {
-RunningServer started = RunningServer.start(config, machine);
-if (started instanceof KeyspaceServer member) { return member; }
-started.close();
-throw new MusterException(config.dataDir() + " belongs to a proxy; choose another directory");
-} catch (StartFailure | InterruptedException e) {
-throw new CompletionException(e);
-}
-}
+    private static KeyspaceServer open(ServerConfig config, Machine machine) {
+        try {
+            RunningServer started = RunningServer.start(config, machine);
+            if (started instanceof KeyspaceServer member) {
+                return member;
+            }
+            started.close();
+            throw new MusterException(config.dataDir() + " belongs to a proxy; choose another directory");
+        } catch (StartFailure | InterruptedException e) {
+            throw new CompletionException(e);
+        }
+    }
 }

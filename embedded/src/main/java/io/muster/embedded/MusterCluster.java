@@ -1,24 +1,24 @@
 package io.muster.embedded;
 
-import java.time.Duration;
 import io.muster.keyspace.server.config.ServerConfig;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.ArrayList;
-import java.net.URI;
-import java.util.Comparator;
-import java.util.function.Supplier;
-import java.util.NavigableMap;
-import java.nio.file.Path;
-import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.List;
-import java.util.Optional;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
+import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.log.UnusableDataDir;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// A cluster of real Muster members in this JVM, on loopback. It serves etcd's v2 and v3 APIs, and is thread-safe.
 ///
@@ -29,194 +29,253 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 /// }
 /// ```
 public final class MusterCluster implements AutoCloseable {
-private final ClusterDirectory directory;
-private final Duration timeout;
-private final List<MusterMember> members = new CopyOnWriteArrayList<>();
-private volatile @Nullable Path caFile;
-private volatile boolean closed;
+    private final ClusterDirectory directory;
+    private final Duration timeout;
+    private final List<MusterMember> members = new CopyOnWriteArrayList<>();
+    private volatile @Nullable Path caFile;
+    private volatile boolean closed;
 
-private MusterCluster(ClusterDirectory directory, Duration timeout) {
-this.directory = directory;
-this.timeout = timeout;
-}
+    private MusterCluster(ClusterDirectory directory, Duration timeout) {
+        this.directory = directory;
+        this.timeout = timeout;
+    }
 
-/// {@return a builder for one member with free ports, a temporary directory and no TLS}
-public static Builder builder() { return new Builder(); }
+    /// {@return a builder for one member with free ports, a temporary directory and no TLS}
+    public static Builder builder() {
+        return new Builder();
+    }
 
-/// {@return all members that the builder started, including stopped ones, from `m1` on}
-public List<MusterMember> members() { return List.copyOf(members); }
+    /// {@return all members that the builder started, including stopped ones, from `m1` on}
+    public List<MusterMember> members() {
+        return List.copyOf(members);
+    }
 
-/// {@return the client URL of each member, in the order of the members}
-public List<URI> clientUrls() { return members.stream().map(MusterMember::clientUrl).toList(); }
+    /// {@return the client URL of each member, in the order of the members}
+    public List<URI> clientUrls() {
+        return members.stream().map(MusterMember::clientUrl).toList();
+    }
 
-/// {@return the PEM file with the certificate that clients must trust}
-///
-/// @throws IllegalStateException unless the cluster was built with [Builder#tls()]
-public Path caFile() {
-Path file = caFile;
-if (file == null) { throw new IllegalStateException("the cluster has no generated certificate; build it with tls()"); }
-return file;
-}
+    /// {@return the PEM file with the certificate that clients must trust}
+    ///
+    /// @throws IllegalStateException unless the cluster was built with [Builder#tls()]
+    public Path caFile() {
+        Path file = caFile;
+        if (file == null) {
+            throw new IllegalStateException("the cluster has no generated certificate; build it with tls()");
+        }
+        return file;
+    }
 
-/// Waits for a leader that a quorum confirms.
-///
-/// @return a member that is neither stopped nor cut off
-/// @throws MusterException after the [timeout][Builder#timeout(Duration)], or for a [fault][MusterMember#fault()]
-/// @throws IllegalStateException if the cluster is closed
-public MusterMember leader() {
-return await(() -> members.stream().filter(member -> member.claimsLeadership() && member.hasQuorum() && member.claimsLeadership()).findFirst());
-}
+    /// Waits for a leader that a quorum confirms.
+    ///
+    /// @return a member that is neither stopped nor cut off
+    /// @throws MusterException after the [timeout][Builder#timeout(Duration)], or for a
+    /// [fault][MusterMember#fault()]
+    /// @throws IllegalStateException if the cluster is closed
+    public MusterMember leader() {
+        return await(() -> members.stream()
+                .filter(member -> member.claimsLeadership() && member.hasQuorum() && member.claimsLeadership())
+                .findFirst());
+    }
 
-/// Waits until there is a leader, and each member that is neither stopped nor isolated has caught up with it.
-///
-/// @throws MusterException after the [timeout][Builder#timeout(Duration)], or for a [fault][MusterMember#fault()]
-/// @throws IllegalStateException if the cluster is closed
-public void awaitReady() {
-var _ = await(() -> Optional.of(members.stream().filter(MusterMember::isAvailable).toList()).filter(MusterCluster::areReady));
-}
+    /// Waits until there is a leader, and each member that is neither stopped nor isolated has caught up with it.
+    ///
+    /// @throws MusterException after the [timeout][Builder#timeout(Duration)], or for a
+    /// [fault][MusterMember#fault()]
+    /// @throws IllegalStateException if the cluster is closed
+    public void awaitReady() {
+        var _ = await(() -> Optional.of(
+                        members.stream().filter(MusterMember::isAvailable).toList())
+                .filter(MusterCluster::areReady));
+    }
 
-/// Stops all members, and deletes a temporary directory. Further calls have no effect.
-///
-/// @throws MusterException afterwards, if a member had a [fault][MusterMember#fault()] that was not reported yet
-@Override
-public void close() { close(/* startFailed= */ false); }
+    /// Stops all members, and deletes a temporary directory. Further calls have no effect.
+    ///
+    /// @throws MusterException afterwards, if a member had a [fault][MusterMember#fault()] that was not reported
+    /// yet
+    @Override
+    public void close() {
+        close(/* startFailed= */ false);
+    }
 
-private synchronized void close(boolean startFailed) {
-if (closed) { return; }
-closed = true;
-List<MusterException> failures = new ArrayList<>();
-// The leader goes last, so that nobody is elected meanwhile.
-List<MusterMember> leaders = members.stream().filter(MusterMember::claimsLeadership).toList();
-for (MusterMember member : members.stream().sorted(Comparator.comparing(leaders::contains)).toList()) {
-try { member.close(); } catch (MusterException e) { failures.add(e); }
-}
-try (directory) {
-if (startFailed) { directory.discardIfNew(); }
-} catch (IOException e) {
-failures.add(new MusterException("cannot delete the cluster's files: " + Reason.of(e), e));
-}
-if (!failures.isEmpty()) {
-MusterException first = failures.removeFirst();
-failures.forEach(first::addSuppressed);
-throw first;
-}
-}
+    private synchronized void close(boolean startFailed) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        List<MusterException> failures = new ArrayList<>();
+        // The leader goes last, so that nobody is elected meanwhile.
+        List<MusterMember> leaders =
+                members.stream().filter(MusterMember::claimsLeadership).toList();
+        for (MusterMember member :
+                members.stream().sorted(Comparator.comparing(leaders::contains)).toList()) {
+            try {
+                member.close();
+            } catch (MusterException e) {
+                failures.add(e);
+            }
+        }
+        try (directory) {
+            if (startFailed) {
+                directory.discardIfNew();
+            }
+        } catch (IOException e) {
+            failures.add(new MusterException("cannot delete the cluster's files: " + Reason.of(e), e));
+        }
+        if (!failures.isEmpty()) {
+            MusterException first = failures.removeFirst();
+            failures.forEach(first::addSuppressed);
+            throw first;
+        }
+    }
 
-private static boolean areReady(List<MusterMember> available) {
-return !available.isEmpty() && available.stream().allMatch(member -> available.stream().allMatch(member::lists)) && available.stream().allMatch(MusterMember::hasQuorum);
-}
+    private static boolean areReady(List<MusterMember> available) {
+        return !available.isEmpty()
+                && available.stream().allMatch(member -> available.stream().allMatch(member::lists))
+                && available.stream().allMatch(MusterMember::hasQuorum);
+    }
 
-private <T> T await(Supplier<Optional<T>> attempt) {
-return Waits.until(timeout, () -> {
-if (closed) { throw new IllegalStateException("the cluster is closed; start a new one"); }
-members.forEach(MusterMember::reportFault);
-return attempt.get();
-}, () -> "no quorum among " + members + "; restart or reconnect a majority, or raise the builder's timeout()");
-}
+    private <T> T await(Supplier<Optional<T>> attempt) {
+        return Waits.until(
+                timeout,
+                () -> {
+                    if (closed) {
+                        throw new IllegalStateException("the cluster is closed; start a new one");
+                    }
+                    members.forEach(MusterMember::reportFault);
+                    return attempt.get();
+                },
+                () -> "no quorum among " + members
+                        + "; restart or reconnect a majority, or raise the builder's timeout()");
+    }
 
-/// The options of a cluster. A builder can start any number of clusters.
-public static final class Builder {
-private static final int MAX_MEMBERS = 9;
+    /// The options of a cluster. A builder can start any number of clusters.
+    public static final class Builder {
+        private static final int MAX_MEMBERS = 9;
 
-private final NavigableMap<Integer, ServerFlags> memberFlags = new TreeMap<>();
-private ServerFlags flags = ServerFlags.NONE;
-private int count = 1;
-private @Nullable Path directory;
-private boolean tls;
-private Duration timeout = Duration.ofMinutes(1);
+        private final NavigableMap<Integer, ServerFlags> memberFlags = new TreeMap<>();
+        private ServerFlags flags = ServerFlags.NONE;
+        private int count = 1;
+        private @Nullable Path directory;
+        private boolean tls;
+        private Duration timeout = Duration.ofMinutes(1);
 
-private Builder() {}
+        private Builder() {}
 
-/// Sets the number of members.
-///
-/// @param count from 1, the default, to 9
-/// @return this builder
-public Builder members(int count) {
-if (count < 1 || count > MAX_MEMBERS) { throw new IllegalArgumentException("members(" + count + ") is out of range; use 1 to " + MAX_MEMBERS); }
-this.count = count;
-return this;
-}
+        /// Sets the number of members.
+        ///
+        /// @param count from 1, the default, to 9
+        /// @return this builder
+        public Builder members(int count) {
+            if (count < 1 || count > MAX_MEMBERS) {
+                throw new IllegalArgumentException("members(" + count + ") is out of range; use 1 to " + MAX_MEMBERS);
+            }
+            this.count = count;
+            return this;
+        }
 
-/// Keeps the data after the cluster is closed. A later cluster with this directory and the same number of
-/// members has the same data and ports.
-///
-/// @param directory created if it is missing; each member has a subdirectory in it
-/// @return this builder
-public Builder directory(Path directory) { this.directory = Objects.requireNonNull(directory, "directory"); return this; }
+        /// Keeps the data after the cluster is closed. A later cluster with this directory and the same number of
+        /// members has the same data and ports.
+        ///
+        /// @param directory created if it is missing; each member has a subdirectory in it
+        /// @return this builder
+        public Builder directory(Path directory) {
+            this.directory = Objects.requireNonNull(directory, "directory");
+            return this;
+        }
 
-/// Serves clients over TLS, with a generated certificate; see [MusterCluster#caFile()]. For your own
-/// certificate, pass the flags `--cert-file` and `--key-file` instead.
-///
-/// @return this builder
-public Builder tls() { tls = true; return this; }
+        /// Serves clients over TLS, with a generated certificate; see [MusterCluster#caFile()]. For your own
+        /// certificate, pass the flags `--cert-file` and `--key-file` instead.
+        ///
+        /// @return this builder
+        public Builder tls() {
+            tls = true;
+            return this;
+        }
 
-/// Adds flags of the `etcd` program to all members. The last value of a flag counts.
-///
-/// @param flags each in the form `--name=value` or `--name`
-/// @return this builder
-/// @throws IllegalArgumentException for a flag that sets the name, the data directory or the peers
-public Builder flags(String... flags) { this.flags = this.flags.and(ServerFlags.parse(flags)); return this; }
+        /// Adds flags of the `etcd` program to all members. The last value of a flag counts.
+        ///
+        /// @param flags each in the form `--name=value` or `--name`
+        /// @return this builder
+        /// @throws IllegalArgumentException for a flag that sets the name, the data directory or the peers
+        public Builder flags(String... flags) {
+            this.flags = this.flags.and(ServerFlags.parse(flags));
+            return this;
+        }
 
-/// Adds flags to one member, such as `--listen-client-urls` for a fixed port. They override the common ones.
-///
-/// @param index the position in [MusterCluster#members()], from 0
-/// @param flags as for [#flags(String...)]
-/// @return this builder
-public Builder memberFlags(int index, String... flags) { memberFlags.merge(index, ServerFlags.parse(flags), ServerFlags::and); return this; }
+        /// Adds flags to one member, such as `--listen-client-urls` for a fixed port. They override the common ones.
+        ///
+        /// @param index the position in [MusterCluster#members()], from 0
+        /// @param flags as for [#flags(String...)]
+        /// @return this builder
+        public Builder memberFlags(int index, String... flags) {
+            memberFlags.merge(index, ServerFlags.parse(flags), ServerFlags::and);
+            return this;
+        }
 
-/// Sets how long [#start()], [MusterCluster#leader()] and [MusterCluster#awaitReady()] wait for a quorum.
-///
-/// @param timeout one minute by default
-/// @return this builder
-public Builder timeout(Duration timeout) {
-if (!timeout.isPositive()) { throw new IllegalArgumentException("timeout(" + timeout + ") is out of range; use a positive duration"); }
-this.timeout = timeout;
-return this;
-}
+        /// Sets how long [#start()], [MusterCluster#leader()] and [MusterCluster#awaitReady()] wait for a quorum.
+        ///
+        /// @param timeout one minute by default
+        /// @return this builder
+        public Builder timeout(Duration timeout) {
+            if (!timeout.isPositive()) {
+                throw new IllegalArgumentException("timeout(" + timeout + ") is out of range; use a positive duration");
+            }
+            this.timeout = timeout;
+            return this;
+        }
 
-/// Starts the members, and waits until each accepts writes. After a failure, nothing keeps running.
-///
-/// @return the cluster, which the caller must close
-/// @throws IllegalArgumentException for an unknown flag or an invalid value
-/// @throws MusterException if a member cannot start, for example because its port or directory is in use
-public MusterCluster start() {
-if (memberFlags.lowerKey(0) != null || memberFlags.ceilingKey(count) != null) {
-throw new IllegalArgumentException("memberFlags() got the indexes " + memberFlags.keySet() + "; use 0 to " + (count - 1));
-}
-try {
-MusterCluster cluster = new MusterCluster(new ClusterDirectory(directory), timeout);
-try {
-configure(cluster).forEach(config -> cluster.members.add(new MusterMember(config)));
-cluster.awaitReady();
-return cluster;
-} catch (IOException | UnusableTls | RuntimeException | Error e) {
-try { cluster.close(/* startFailed= */ true); } catch (MusterException later) { e.addSuppressed(later); }
-throw e;
-}
-} catch (IOException | UnusableTls | UnusableDataDir e) {
-throw new MusterException("cannot start the cluster: " + Reason.of(e), e);
-}
-}
+        /// Starts the members, and waits until each accepts writes. After a failure, nothing keeps running.
+        ///
+        /// @return the cluster, which the caller must close
+        /// @throws IllegalArgumentException for an unknown flag or an invalid value
+        /// @throws MusterException if a member cannot start, for example because its port or directory is in
+        /// use
+        public MusterCluster start() {
+            if (memberFlags.lowerKey(0) != null || memberFlags.ceilingKey(count) != null) {
+                throw new IllegalArgumentException(
+                        "memberFlags() got the indexes " + memberFlags.keySet() + "; use 0 to " + (count - 1));
+            }
+            try {
+                MusterCluster cluster = new MusterCluster(new ClusterDirectory(directory), timeout);
+                try {
+                    configure(cluster).forEach(config -> cluster.members.add(new MusterMember(config)));
+                    cluster.awaitReady();
+                    return cluster;
+                } catch (IOException | UnusableTls | RuntimeException | Error e) {
+                    try {
+                        cluster.close(/* startFailed= */ true);
+                    } catch (MusterException later) {
+                        e.addSuppressed(later);
+                    }
+                    throw e;
+                }
+            } catch (IOException | UnusableTls | UnusableDataDir e) {
+                throw new MusterException("cannot start the cluster: " + Reason.of(e), e);
+            }
+        }
 
-private List<ServerConfig> configure(MusterCluster cluster) throws IOException, UnusableTls {
-String peerScheme = flagsOf(0).peerScheme();
-List<ClusterDirectory.Seat> seats = cluster.directory.reserve(count, peerScheme);
-List<ServerConfig> configs = new ArrayList<>();
-for (int i = 0; i < count; i++) {
-ServerFlags own = flagsOf(i);
-if (!own.peerScheme().equals(peerScheme)) {
-throw new IllegalArgumentException("only some members have peer TLS; set it for all or for none");
-}
-if (tls) {
-TlsFiles files = cluster.directory.certificate();
-cluster.caFile = files.certificate();
-own = own.withCertificate(files);
-}
-configs.add(own.config(seats.get(i), seats));
-}
-return configs;
-}
+        private List<ServerConfig> configure(MusterCluster cluster) throws IOException, UnusableTls {
+            String peerScheme = flagsOf(0).peerScheme();
+            List<ClusterDirectory.Seat> seats = cluster.directory.reserve(count, peerScheme);
+            List<ServerConfig> configs = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                ServerFlags own = flagsOf(i);
+                if (!own.peerScheme().equals(peerScheme)) {
+                    throw new IllegalArgumentException("only some members have peer TLS; set it for all or for none");
+                }
+                if (tls) {
+                    TlsFiles files = cluster.directory.certificate();
+                    cluster.caFile = files.certificate();
+                    own = own.withCertificate(files);
+                }
+                configs.add(own.config(seats.get(i), seats));
+            }
+            return configs;
+        }
 
-private ServerFlags flagsOf(int index) { return flags.and(memberFlags.getOrDefault(index, ServerFlags.NONE)); }
-}
+        private ServerFlags flagsOf(int index) {
+            return flags.and(memberFlags.getOrDefault(index, ServerFlags.NONE));
+        }
+    }
 }

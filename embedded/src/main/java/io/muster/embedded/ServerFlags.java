@@ -1,89 +1,114 @@
 package io.muster.embedded;
 
-import java.util.regex.Matcher;
+import io.muster.embedded.ClusterDirectory.Seat;
 import io.muster.keyspace.server.config.ServerConfig;
-import java.util.stream.Collectors;
-import java.util.LinkedHashMap;
-import java.util.Objects;
-import java.util.Map;
-import java.util.List;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.TlsFiles;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-
-import io.muster.embedded.ClusterDirectory.Seat;
+import java.util.stream.Collectors;
 
 /// A user's flags for a member, by name.
 record ServerFlags(Map<String, String> values) {
-static final ServerFlags NONE = new ServerFlags(Map.of());
+    static final ServerFlags NONE = new ServerFlags(Map.of());
 
-private static final Pattern FLAG = Pattern.compile("--?([a-z][a-z0-9-]*)(?:=(.*))?", Pattern.DOTALL);
-private static final Pattern RESERVED = Pattern.compile("name|data-dir|config|config-file|listen-peer-urls|initial-advertise-peer-urls"
-+ "|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster");
-private static final Pattern NEEDS_TLS = Pattern.compile("(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
+    private static final Pattern FLAG = Pattern.compile("--?([a-z][a-z0-9-]*)(?:=(.*))?", Pattern.DOTALL);
+    private static final Pattern RESERVED =
+            Pattern.compile("name|data-dir|config|config-file|listen-peer-urls|initial-advertise-peer-urls"
+                    + "|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster");
+    private static final Pattern NEEDS_TLS = Pattern.compile(
+            "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
 
-static ServerFlags parse(String... flags) {
-Map<String, String> values = new LinkedHashMap<>();
-for (String flag : flags) {
-Matcher parts = FLAG.matcher(flag);
-if (!parts.matches()) {
-throw new IllegalArgumentException("'" + flag + "' is not a flag; write --name=value as one string");
-}
-if (RESERVED.matcher(parts.group(1)).matches()) {
-throw new IllegalArgumentException("'" + flag + "' conflicts with how the builder forms the cluster; remove it, and use members() and directory()");
-}
-values.put(parts.group(1), Objects.requireNonNullElse(parts.group(2), "true"));
-}
-return new ServerFlags(values);
-}
+    static ServerFlags parse(String... flags) {
+        Map<String, String> values = new LinkedHashMap<>();
+        for (String flag : flags) {
+            Matcher parts = FLAG.matcher(flag);
+            if (!parts.matches()) {
+                throw new IllegalArgumentException("'" + flag + "' is not a flag; write --name=value as one string");
+            }
+            if (RESERVED.matcher(parts.group(1)).matches()) {
+                throw new IllegalArgumentException(
+                        "'" + flag
+                                + "' conflicts with how the builder forms the cluster; remove it, and use members() and directory()");
+            }
+            values.put(parts.group(1), Objects.requireNonNullElse(parts.group(2), "true"));
+        }
+        return new ServerFlags(values);
+    }
 
-/// These flags, overridden by later ones.
-ServerFlags and(ServerFlags later) {
-Map<String, String> both = new LinkedHashMap<>(values);
-both.putAll(later.values);
-return new ServerFlags(both);
-}
+    /// These flags, overridden by later ones.
+    ServerFlags and(ServerFlags later) {
+        Map<String, String> both = new LinkedHashMap<>(values);
+        both.putAll(later.values);
+        return new ServerFlags(both);
+    }
 
-ServerFlags withCertificate(TlsFiles files) {
-if (hasTls("")) {
-throw new IllegalArgumentException("tls() conflicts with --cert-file and --auto-tls; use only one of them");
-}
-return and(parse("--cert-file=" + files.certificate(), "--key-file=" + files.key()));
-}
+    ServerFlags withCertificate(TlsFiles files) {
+        if (hasTls("")) {
+            throw new IllegalArgumentException("tls() conflicts with --cert-file and --auto-tls; use only one of them");
+        }
+        return and(parse("--cert-file=" + files.certificate(), "--key-file=" + files.key()));
+    }
 
-String peerScheme() { return scheme("peer-"); }
+    String peerScheme() {
+        return scheme("peer-");
+    }
 
-/// The complete configuration. The environment's `ETCD_*` variables are meant for other servers.
-ServerConfig config(Seat seat, List<Seat> all) {
-values.keySet().forEach(this::requireTlsFor);
-Map<String, String> line = new LinkedHashMap<>(values);
-line.put("name", seat.name());
-line.put("data-dir", seat.dataDir().toString());
-line.putIfAbsent("advertise-client-urls", line.computeIfAbsent("listen-client-urls", _ -> url(scheme(""), seat.ports().clientPort())));
-line.put("listen-peer-urls", peerUrl(seat));
-line.put("initial-advertise-peer-urls", peerUrl(seat));
-line.put("initial-cluster", all.stream().map(each -> each.name() + "=" + peerUrl(each)).collect(Collectors.joining(",")));
-try {
-return ServerConfig.parse(line.entrySet().stream().map(flag -> "--" + flag.getKey() + "=" + flag.getValue()).toList(), Map.of());
-} catch (StartFailure e) {
-throw new IllegalArgumentException(e.getMessage(), e);
-}
-}
+    /// The complete configuration. The environment's `ETCD_*` variables are meant for other servers.
+    ServerConfig config(Seat seat, List<Seat> all) {
+        values.keySet().forEach(this::requireTlsFor);
+        Map<String, String> line = new LinkedHashMap<>(values);
+        line.put("name", seat.name());
+        line.put("data-dir", seat.dataDir().toString());
+        line.putIfAbsent(
+                "advertise-client-urls",
+                line.computeIfAbsent(
+                        "listen-client-urls", _ -> url(scheme(""), seat.ports().clientPort())));
+        line.put("listen-peer-urls", peerUrl(seat));
+        line.put("initial-advertise-peer-urls", peerUrl(seat));
+        line.put(
+                "initial-cluster",
+                all.stream().map(each -> each.name() + "=" + peerUrl(each)).collect(Collectors.joining(",")));
+        try {
+            return ServerConfig.parse(
+                    line.entrySet().stream()
+                            .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
+                            .toList(),
+                    Map.of());
+        } catch (StartFailure e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
 
-private void requireTlsFor(String name) {
-String side = name.startsWith("peer-") ? "peer-" : "";
-if (NEEDS_TLS.matcher(name).matches() && isSet(name) && !hasTls(side)) {
-throw new IllegalArgumentException("--" + name + " has no effect without TLS; set --" + side + "cert-file and --" + side + "key-file");
-}
-}
+    private void requireTlsFor(String name) {
+        String side = name.startsWith("peer-") ? "peer-" : "";
+        if (NEEDS_TLS.matcher(name).matches() && isSet(name) && !hasTls(side)) {
+            throw new IllegalArgumentException(
+                    "--" + name + " has no effect without TLS; set --" + side + "cert-file and --" + side + "key-file");
+        }
+    }
 
-private String peerUrl(Seat seat) { return url(peerScheme(), seat.ports().peerPort()); }
+    private String peerUrl(Seat seat) {
+        return url(peerScheme(), seat.ports().peerPort());
+    }
 
-private String scheme(String side) { return hasTls(side) ? "https" : "http"; }
+    private String scheme(String side) {
+        return hasTls(side) ? "https" : "http";
+    }
 
-private boolean hasTls(String side) { return isSet(side + "cert-file") || isSet(side + "key-file") || isSet(side + "auto-tls"); }
+    private boolean hasTls(String side) {
+        return isSet(side + "cert-file") || isSet(side + "key-file") || isSet(side + "auto-tls");
+    }
 
-private boolean isSet(String name) { return !values.getOrDefault(name, "").matches("(?i)|0|f|false"); }
+    private boolean isSet(String name) {
+        return !values.getOrDefault(name, "").matches("(?i)|0|f|false");
+    }
 
-private static String url(String scheme, int port) { return scheme + "://" + PortLease.HOST + ":" + port; }
+    private static String url(String scheme, int port) {
+        return scheme + "://" + PortLease.HOST + ":" + port;
+    }
 }

@@ -1,45 +1,49 @@
 package io.muster.embedded;
 
-import java.util.concurrent.CompletionException;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.Objects;
-import java.util.function.Supplier;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /// Waiting on the caller's thread.
 final class Waits {
-private static final Duration POLL = Duration.ofMillis(2);
+    private static final Duration POLL = Duration.ofMillis(2);
 
-private Waits() {}
+    private Waits() {}
 
-/// Polls until there is a result.
-///
-/// @param failure the message after the timeout
-static <T> T until(Duration timeout, Supplier<Optional<T>> attempt, Supplier<String> failure) {
-long start = System.nanoTime();
-while (true) {
-Optional<T> result = attempt.get();
-if (result.isPresent()) { return result.get(); }
-if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) > 0) {
-throw new MusterException("timeout after " + timeout.toMillis() + " ms: " + failure.get());
-}
-try {
-Thread.sleep(POLL);
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-throw new MusterException("interrupted while waiting for the cluster", e);
-}
-}
-}
+    /// Polls until there is a result.
+    ///
+    /// @param failure the message after the timeout
+    static <T> T until(Duration timeout, Supplier<Optional<T>> attempt, Supplier<String> failure) {
+        long start = System.nanoTime();
+        while (true) {
+            Optional<T> result = attempt.get();
+            if (result.isPresent()) {
+                return result.get();
+            }
+            if (Duration.ofNanos(System.nanoTime() - start).compareTo(timeout) > 0) {
+                throw new MusterException("timeout after " + timeout.toMillis() + " ms: " + failure.get());
+            }
+            try {
+                Thread.sleep(POLL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new MusterException("interrupted while waiting for the cluster", e);
+            }
+        }
+    }
 
-/// Runs a task to its end on another thread, because an interrupt of the caller would close the member's files.
-static void uninterrupted(String what, Runnable task) {
-try {
-CompletableFuture.runAsync(task, Thread.ofPlatform().name("muster: " + what)::start).join();
-} catch (CompletionException e) {
-Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-throw new MusterException("cannot " + what + ": " + Objects.requireNonNullElse(cause.getMessage(), cause), cause);
-}
-}
+    /// Runs a task to its end on another thread, because an interrupt of the caller would close the member's files.
+    static void uninterrupted(String what, Runnable task) {
+        try {
+            CompletableFuture.runAsync(task, Thread.ofPlatform().name("muster: " + what)::start)
+                    .join();
+        } catch (CompletionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new MusterException(
+                    "cannot " + what + ": " + Objects.requireNonNullElse(cause.getMessage(), cause), cause);
+        }
+    }
 }

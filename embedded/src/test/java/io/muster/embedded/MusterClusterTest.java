@@ -1,133 +1,169 @@
 package io.muster.embedded;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import java.nio.file.Files;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.CsvSource;
-import io.muster.testing.Eventually;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import java.net.URI;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import io.muster.testing.Ports;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.List;
-import java.io.IOException;
-import io.muster.keyspace.server.tls.TlsFiles;
-import org.junit.jupiter.api.io.TempDir;
-import io.muster.grpc.client.V3Channel;
 
+import io.muster.grpc.client.V3Channel;
+import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import static org.junit.jupiter.api.Assertions.assertNotSame;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MusterClusterTest {
-@TempDir
-Path directory;
+    @TempDir
+    Path directory;
 
-@Test
-void failsOverAndHeals() {
-try (MusterCluster cluster = MusterCluster.builder().members(3).start()) {
-MusterMember first = cluster.leader();
-Requests.put(first, "1");
-first.isolate();
-assertFalse(Requests.tryPut(first, "lost", Duration.ofSeconds(1)) instanceof V3Channel.Reply.Response);
-MusterMember second = cluster.leader();
-assertNotSame(first, second);
-assertEquals("1", Requests.get(second));
+    @Test
+    void failsOverAndHeals() {
+        try (MusterCluster cluster = MusterCluster.builder().members(3).start()) {
+            MusterMember first = cluster.leader();
+            Requests.put(first, "1");
+            first.isolate();
+            assertFalse(Requests.tryPut(first, "lost", Duration.ofSeconds(1)) instanceof V3Channel.Reply.Response);
+            MusterMember second = cluster.leader();
+            assertNotSame(first, second);
+            assertEquals("1", Requests.get(second));
 
-first.reconnect();
-cluster.awaitReady();
-second.stop();
-assertFalse(second.isRunning());
-Requests.put(cluster.leader(), "2");
-second.restart();
-cluster.awaitReady();
-assertEquals("2", Requests.get(second));
-}
-}
+            first.reconnect();
+            cluster.awaitReady();
+            second.stop();
+            assertFalse(second.isRunning());
+            Requests.put(cluster.leader(), "2");
+            second.restart();
+            cluster.awaitReady();
+            assertEquals("2", Requests.get(second));
+        }
+    }
 
-@Test
-void aDirectoryKeepsDataAndPorts() {
-MusterCluster.Builder builder = MusterCluster.builder().members(2).directory(directory);
-List<URI> urls;
-try (MusterCluster cluster = builder.start(); MusterCluster other = MusterCluster.builder().start()) {
-urls = cluster.clientUrls();
-Requests.put(cluster.leader(), "kept");
-Requests.put(other.leader(), "other");
-assertFails(MusterException.class, "in use by another cluster", builder::start);
-}
-assertFails(MusterException.class, "contains [m1, m2]", MusterCluster.builder().directory(directory)::start);
-try (MusterCluster cluster = builder.start()) {
-assertEquals(urls, cluster.clientUrls());
-assertEquals("kept", Requests.get(cluster.leader()));
-}
-}
+    @Test
+    void aDirectoryKeepsDataAndPorts() {
+        MusterCluster.Builder builder = MusterCluster.builder().members(2).directory(directory);
+        List<URI> urls;
+        try (MusterCluster cluster = builder.start();
+                MusterCluster other = MusterCluster.builder().start()) {
+            urls = cluster.clientUrls();
+            Requests.put(cluster.leader(), "kept");
+            Requests.put(other.leader(), "other");
+            assertFails(MusterException.class, "in use by another cluster", builder::start);
+        }
+        assertFails(
+                MusterException.class,
+                "contains [m1, m2]",
+                MusterCluster.builder().directory(directory)::start);
+        try (MusterCluster cluster = builder.start()) {
+            assertEquals(urls, cluster.clientUrls());
+            assertEquals("kept", Requests.get(cluster.leader()));
+        }
+    }
 
-@Test
-void servesTlsWithoutSettingProperties() throws Exception {
-try (MusterCluster cluster = MusterCluster.builder().tls().flags("--debug").start();
-HttpClient http = HttpClient.newBuilder().sslContext(new TlsFiles(null, null, cluster.caFile()).context()).build()) {
-URI keys = cluster.clientUrls().getFirst().resolve("/v2/keys");
-assertEquals("https", keys.getScheme());
-assertEquals(200, http.send(HttpRequest.newBuilder(keys).build(), HttpResponse.BodyHandlers.discarding()).statusCode());
-}
-assertEquals(List.of(), System.getProperties().stringPropertyNames().stream().filter(name -> name.matches(".*(tls|slf4j|inetaddr).*")).toList());
-}
+    @Test
+    void servesTlsWithoutSettingProperties() throws Exception {
+        try (MusterCluster cluster =
+                        MusterCluster.builder().tls().flags("--debug").start();
+                HttpClient http = HttpClient.newBuilder()
+                        .sslContext(new TlsFiles(null, null, cluster.caFile()).context())
+                        .build()) {
+            URI keys = cluster.clientUrls().getFirst().resolve("/v2/keys");
+            assertEquals("https", keys.getScheme());
+            assertEquals(
+                    200,
+                    http.send(HttpRequest.newBuilder(keys).build(), HttpResponse.BodyHandlers.discarding())
+                            .statusCode());
+        }
+        assertEquals(
+                List.of(),
+                System.getProperties().stringPropertyNames().stream()
+                        .filter(name -> name.matches(".*(tls|slf4j|inetaddr).*"))
+                        .toList());
+    }
 
-@ParameterizedTest
-@CsvSource({"--no-such-flag, no-such-flag", "--election-timeout=soon, soon", "--data-dir=x, directory()", "5, not a flag", "--client-cert-auth, without TLS", "--version, start no server"})
-void aBadFlagLeavesNothing(String flag, String message) {
-assertFails(IllegalArgumentException.class, message, () -> MusterCluster.builder().directory(directory).flags(flag).start());
-assertArrayEquals(new String[0], directory.toFile().list());
-}
+    @ParameterizedTest
+    @CsvSource({
+        "--no-such-flag, no-such-flag",
+        "--election-timeout=soon, soon",
+        "--data-dir=x, directory()",
+        "5, not a flag",
+        "--client-cert-auth, without TLS",
+        "--version, start no server"
+    })
+    void aBadFlagLeavesNothing(String flag, String message) {
+        assertFails(
+                IllegalArgumentException.class,
+                message,
+                () -> MusterCluster.builder().directory(directory).flags(flag).start());
+        assertArrayEquals(new String[0], directory.toFile().list());
+    }
 
-@Test
-void aFailedStartStopsTheOtherMembers() {
-int port = Ports.free();
-assertFails(MusterException.class, "cannot start member m2: cannot listen", MusterCluster.builder().members(2).directory(directory).flags("--listen-client-urls=http://127.0.0.1:" + port)::start);
-assertTrue(Ports.isFree(port));
-assertArrayEquals(new String[0], directory.toFile().list());
-}
+    @Test
+    void aFailedStartStopsTheOtherMembers() {
+        int port = Ports.free();
+        assertFails(
+                MusterException.class,
+                "cannot start member m2: cannot listen",
+                MusterCluster.builder()
+                        .members(2)
+                        .directory(directory)
+                        .flags("--listen-client-urls=http://127.0.0.1:" + port)::start);
+        assertTrue(Ports.isFree(port));
+        assertArrayEquals(new String[0], directory.toFile().list());
+    }
 
-@Test
-void aDiskFaultStopsOnlyThatMemberAndIsThrown() throws IOException {
-try (MusterCluster cluster = MusterCluster.builder().members(3).start()) {
-MusterMember leader = cluster.leader();
-MusterMember victim = cluster.members().stream().filter(member -> !member.equals(leader)).findFirst().orElseThrow();
-Files.move(victim.dataDirectory().resolve("member/wal"), victim.dataDirectory().resolve("moved"));
+    @Test
+    void aDiskFaultStopsOnlyThatMemberAndIsThrown() throws IOException {
+        try (MusterCluster cluster = MusterCluster.builder().members(3).start()) {
+            MusterMember leader = cluster.leader();
+            MusterMember victim = cluster.members().stream()
+                    .filter(member -> !member.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            Files.move(
+                    victim.dataDirectory().resolve("member/wal"),
+                    victim.dataDirectory().resolve("moved"));
 
-Eventually.await("the fault", () -> {
-Requests.tryPut(leader, "x".repeat(500_000), Duration.ofSeconds(5));
-return !victim.isRunning();
-});
+            Eventually.await("the fault", () -> {
+                Requests.tryPut(leader, "x".repeat(500_000), Duration.ofSeconds(5));
+                return !victim.isRunning();
+            });
 
-assertFails(MusterException.class, victim.name() + ": member halted", cluster::leader);
-Eventually.await("its port to close", () -> Ports.isFree(victim.clientUrl().getPort()));
-Requests.put(cluster.leader(), "after");
-}
-}
+            assertFails(MusterException.class, victim.name() + ": member halted", cluster::leader);
+            Eventually.await(
+                    "its port to close", () -> Ports.isFree(victim.clientUrl().getPort()));
+            Requests.put(cluster.leader(), "after");
+        }
+    }
 
-@Test
-void anInterruptedThreadCanClose() {
-MusterCluster cluster = MusterCluster.builder().start();
-MusterMember member = cluster.leader();
-Thread.currentThread().interrupt();
-cluster.close();
+    @Test
+    void anInterruptedThreadCanClose() {
+        MusterCluster cluster = MusterCluster.builder().start();
+        MusterMember member = cluster.leader();
+        Thread.currentThread().interrupt();
+        cluster.close();
 
-assertTrue(Thread.interrupted());
-assertFalse(Files.exists(member.dataDirectory()));
-assertFails(IllegalStateException.class, "closed", member::restart);
-assertFails(IllegalStateException.class, "closed", cluster::leader);
-}
+        assertTrue(Thread.interrupted());
+        assertFalse(Files.exists(member.dataDirectory()));
+        assertFails(IllegalStateException.class, "closed", member::restart);
+        assertFails(IllegalStateException.class, "closed", cluster::leader);
+    }
 
-private static void assertFails(Class<? extends RuntimeException> type, String text, Executable action) {
-String message = String.valueOf(assertThrows(type, action).getMessage());
-assertTrue(message.contains(text), message);
-}
+    private static void assertFails(Class<? extends RuntimeException> type, String text, Executable action) {
+        String message = String.valueOf(assertThrows(type, action).getMessage());
+        assertTrue(message.contains(text), message);
+    }
 }

@@ -1,34 +1,48 @@
 package io.muster.embedded;
 
-import io.muster.grpc.v3.PutRequest;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import io.muster.grpc.v3.RangeRequest;
-import java.time.Duration;
-import io.muster.grpc.client.V3Channel;
+
 import com.google.protobuf.ByteString;
-import io.muster.grpc.v3.RangeResponse;
 import com.google.protobuf.Message;
+import io.muster.grpc.client.V3Channel;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
+import java.time.Duration;
 
 /// v3 requests to a member, each on a new connection.
 final class Requests {
-private Requests() {}
+    private Requests() {}
 
-static void put(MusterMember member, String value) {
-assertInstanceOf(V3Channel.Reply.Response.class, tryPut(member, value, Duration.ofSeconds(60)));
-}
+    static void put(MusterMember member, String value) {
+        assertInstanceOf(V3Channel.Reply.Response.class, tryPut(member, value, Duration.ofSeconds(60)));
+    }
 
-static V3Channel.Reply tryPut(MusterMember member, String value, Duration timeout) {
-return call(member, PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).setValue(ByteString.copyFromUtf8(value)).build(), timeout);
-}
+    static V3Channel.Reply tryPut(MusterMember member, String value, Duration timeout) {
+        return call(
+                member,
+                PutRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8("key"))
+                        .setValue(ByteString.copyFromUtf8(value))
+                        .build(),
+                timeout);
+    }
 
-static String get(MusterMember member) {
-var reply = assertInstanceOf(V3Channel.Reply.Response.class, call(member, RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("key")).build(), Duration.ofSeconds(60)));
-return ((RangeResponse) reply.message()).getKvs(0).getValue().toStringUtf8();
-}
+    static String get(MusterMember member) {
+        var reply = assertInstanceOf(
+                V3Channel.Reply.Response.class,
+                call(
+                        member,
+                        RangeRequest.newBuilder()
+                                .setKey(ByteString.copyFromUtf8("key"))
+                                .build(),
+                        Duration.ofSeconds(60)));
+        return ((RangeResponse) reply.message()).getKvs(0).getValue().toStringUtf8();
+    }
 
-private static V3Channel.Reply call(MusterMember member, Message request, Duration timeout) {
-try (V3Channel channel = V3Channel.plain(member.clientUrl().toString(), timeout)) {
-return channel.call(request).join();
-}
-}
+    private static V3Channel.Reply call(MusterMember member, Message request, Duration timeout) {
+        try (V3Channel channel = V3Channel.plain(member.clientUrl().toString(), timeout)) {
+            return channel.call(request).join();
+        }
+    }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.etcdctl.cluster.Credentials;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class AccessControlTest {
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @Test
     void usersAreAddedShownAndRemoved() {

@@ -4,11 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.keyspace.Command;
-import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
-import io.muster.keyspace.Read;
 import io.muster.keyspace.wire.Utf8;
 import java.time.Duration;
 import java.util.List;
@@ -82,11 +81,14 @@ class ExportRoundTripTest {
             "/value",
             "/path");
 
-    @AutoClose
-    private final TestMember from = TestMember.start();
+    /// TTLs are multiples of this many seconds, so that the time a test takes does not change them.
+    private static final long TTL_UNIT = 1000;
 
     @AutoClose
-    private final TestMember to = TestMember.start();
+    private final FaultProxy from = FaultProxy.start();
+
+    @AutoClose
+    private final FaultProxy to = FaultProxy.start();
 
     @ParameterizedTest
     @ValueSource(strings = {"json", "yaml"})
@@ -201,27 +203,24 @@ class ExportRoundTripTest {
     }
 
     private void put(Key key, boolean dir, String value, int ttl) {
-        from.keys
-                .keyspace
-                .submit(new Command.Set(key, dir, value, ttl == 0 ? null : Duration.ofSeconds(ttl), false))
-                .join();
+        from.keys.submit(new Command.Set(key, dir, value, ttl == 0 ? null : Duration.ofSeconds(ttl * TTL_UNIT), false));
     }
 
-    private static Map<String, String> content(TestMember member) {
+    private static Map<String, String> content(FaultProxy member) {
         Map<String, String> content = new TreeMap<>();
-        var read = new Read(Key.ROOT, true, true, Read.Consistency.LOCAL);
-        ((Event) member.keys.keyspace.get(read).join()).node().nodes().forEach(node -> collect(node, content));
+        member.keys.root().nodes().forEach(node -> collect(node, content));
         return content;
     }
 
     private static void collect(Node node, Map<String, String> content) {
-        content.put(node.key().path(), node.dir() + " " + node.ttlSeconds() + " " + node.value());
+        content.put(
+                node.key().path(), node.dir() + " " + Math.ceilDiv(node.ttlSeconds(), TTL_UNIT) + " " + node.value());
         for (Node child : node.nodes()) {
             collect(child, content);
         }
     }
 
-    private static CommandLine run(TestMember member, String stdin, String... args) {
+    private static CommandLine run(FaultProxy member, String stdin, String... args) {
         return CommandLine.run(Map.of("ETCDCTL_ENDPOINTS", member.url()), stdin, List.of(args));
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.muster.embedded.FaultProxy;
 import io.muster.keyspace.fixture.TestAuthority;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,7 +57,7 @@ class HttpsTest {
 
     @Test
     void serverIsTrustedByTheCaFileAndNotWithout() throws Exception {
-        try (TestMember member = serve("server", false)) {
+        try (FaultProxy member = serve("server", false)) {
             assertEquals(
                     new CommandLine(0, "1\n", ""), etcdctl(member, "--ca-file", pem("server.crt"), "set", "/a", "1"));
             CommandLine distrusted = etcdctl(member, "get", "/a");
@@ -69,7 +70,7 @@ class HttpsTest {
 
     @Test
     void certificateForAnotherHostIsRefused() throws Exception {
-        try (TestMember member = serve("elsewhere", false)) {
+        try (FaultProxy member = serve("elsewhere", false)) {
             CommandLine refused = etcdctl(member, "--ca-file", pem("elsewhere.crt"), "set", "/a", "1");
             assertEquals(4, refused.exitCode());
             assertEquals(List.of(), member.requests());
@@ -78,7 +79,7 @@ class HttpsTest {
 
     @Test
     void serverThatAsksForACertificateGetsIt() throws Exception {
-        try (TestMember member = serve("server", true)) {
+        try (FaultProxy member = serve("server", true)) {
             CommandLine known = etcdctl(
                     member,
                     "--ca-file",
@@ -100,7 +101,7 @@ class HttpsTest {
     /// The formats of cfssl and older openssl, also in the same file as the certificate.
     @Test
     void keysMayHaveAnyFormAndShareTheFileOfTheirCertificate() throws Exception {
-        try (TestMember member = serve("server", false)) {
+        try (FaultProxy member = serve("server", false)) {
             for (String algorithm : List.of("RSA", "EC")) {
                 Path certificate = dir.resolve(algorithm + ".crt");
                 Path key = dir.resolve(algorithm + ".key");
@@ -125,7 +126,7 @@ class HttpsTest {
 
     @Test
     void filesThatCannotBeUsedAreNamed() throws Exception {
-        try (TestMember member = serve("server", false)) {
+        try (FaultProxy member = serve("server", false)) {
             assertEquals(
                     new CommandLine(1, "", "there is no file /no/such.pem\n"),
                     etcdctl(member, "--ca-file", "/no/such.pem", "get", "/a"));
@@ -147,13 +148,13 @@ class HttpsTest {
         }
     }
 
-    private static CommandLine etcdctl(TestMember member, String... words) {
+    private static CommandLine etcdctl(FaultProxy member, String... words) {
         List<String> args = new ArrayList<>(List.of("--no-sync", "--endpoints", "https://127.0.0.1:" + member.port()));
         args.addAll(List.of(words));
         return CommandLine.run(Map.of(), "", args);
     }
 
-    private static TestMember serve(String name, boolean asksForCertificate) throws Exception {
+    private static FaultProxy serve(String name, boolean asksForCertificate) throws Exception {
         var keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(store(name), PASSWORD);
         var trusted = TrustManagerFactory.getInstance("PKIX");
@@ -172,7 +173,7 @@ class HttpsTest {
                 connection.setSSLParameters(parameters);
             }
         });
-        return TestMember.at(server);
+        return FaultProxy.at(server);
     }
 
     private static Process makeKey(String name, String alternativeName) throws IOException {

@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.offline.NewCluster;
@@ -38,7 +39,7 @@ class ImportExportTest {
             """;
 
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @TempDir
     private Path directory;
@@ -114,14 +115,14 @@ class ImportExportTest {
     void dryRunChangesNothingAndSaysWhatWouldBe() throws IOException {
         member.keys.set("/a", "1");
         member.keys.set("/b", "1");
-        long before = member.keys.keyspace.index();
+        long before = member.keys.writes();
         String file = file("file.yaml", "a: 1\nb: 2\nc: 0x3\n");
         assertEquals("""
                 ~ /b
                 + /c
                 would import 2 keys, 1 already have their value
                 """, etcdctl("import", "--dry-run", file).out());
-        assertEquals(before, member.keys.keyspace.index());
+        assertEquals(before, member.keys.writes());
         assertEquals(0, etcdctl("import", file).exitCode());
         assertEquals("0x3\n", etcdctl("get", "/c").out());
     }
@@ -130,7 +131,7 @@ class ImportExportTest {
     void conflictsAreAllNamedBeforeAnythingIsChanged() throws IOException {
         member.keys.set("/a/b", "1");
         member.keys.set("/c", "1");
-        long before = member.keys.keyspace.index();
+        long before = member.keys.writes();
         CommandLine refused =
                 etcdctl("import", file("f.json", "{\"0\": \"new\", \"a\": \"1\", \"c\": {\"d\": \"1\"}}"));
         assertEquals(new CommandLine(1, "", """
@@ -138,7 +139,7 @@ class ImportExportTest {
                         /c: has a value, but is a directory in the file
                         no key was changed: remove these keys first
                         """), refused);
-        assertEquals(before, member.keys.keyspace.index());
+        assertEquals(before, member.keys.writes());
     }
 
     @Test
@@ -175,7 +176,7 @@ class ImportExportTest {
         CommandLine refused = etcdctl("import", file(name, text));
         assertEquals(1, refused.exitCode());
         assertTrue(refused.err().contains(reason), refused::err);
-        assertEquals(0, member.keys.keyspace.index());
+        assertEquals(0, member.keys.writes());
     }
 
     @Test

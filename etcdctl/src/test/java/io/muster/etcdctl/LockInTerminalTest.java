@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ class LockInTerminalTest {
             "trap 'echo interrupted' INT; trap 'exit 0' USR1; echo $PPID; while :; do sleep 0.1; done";
 
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @Test
     void programGetsCtrlCOnce() throws Exception {

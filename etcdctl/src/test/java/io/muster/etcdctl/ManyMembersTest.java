@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,7 +24,7 @@ class ManyMembersTest {
     private static final String REFUSED = "dial tcp 127.0.0.1:1: connect: connection refused";
 
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @Test
     void deadEndpointIsPassedOver() {
@@ -35,7 +36,7 @@ class ManyMembersTest {
         assertEquals(
                 new CommandLine(0, "1\n", ""),
                 etcdctl(NOBODY + "," + member.url(), "--no-sync", "mk", "--in-order", "/q", "1"));
-        assertEquals(1, member.keys.keyspace.index());
+        assertEquals(1, member.keys.writes());
     }
 
     @Test
@@ -161,7 +162,7 @@ class ManyMembersTest {
 
     @Test
     void followerOf04SendsAChangeToItsLeader() throws IOException {
-        try (TestMember follower = TestMember.start()) {
+        try (FaultProxy follower = FaultProxy.start()) {
             follower.answer(
                     "POST /v2/keys/q", 307, "", Map.of("Location", member.url() + "/v2/keys/q?recursive=false"));
             assertEquals(

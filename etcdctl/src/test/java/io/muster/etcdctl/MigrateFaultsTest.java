@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.muster.embedded.FaultProxy;
 import io.muster.etcdctl.cluster.Cluster;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.cluster.Endpoint;
@@ -211,7 +212,7 @@ class MigrateFaultsTest {
 
     @Test
     void ttlsFollowTheMembersClock() throws Exception {
-        try (TestMember ahead = TestMember.start()) {
+        try (FaultProxy ahead = FaultProxy.start()) {
             Duration timeout = Duration.ofSeconds(60);
             CommandLine.run(Map.of("ETCDCTL_ENDPOINTS", ahead.url()), "", List.of("set", "--ttl=9000", "/a", "1"));
             var source = new MigrateSource(
@@ -224,9 +225,17 @@ class MigrateFaultsTest {
                             Cluster.Trace.NONE),
                     true);
 
-            Instant time = source.clock(source.read(Key.of("/a"))).instant();
+            V2Keys keys = source.read(Key.of("/a"));
+            ahead.answer("GET /v2/keys/a", 200, """
+                    {"action":"get","node":{"key":"/a","value":"1","expiration":"2100-01-01T02:30:00Z","ttl":9000,
+                    "modifiedIndex":2,"createdIndex":2}}""", Map.of("X-Etcd-Index", "2"));
 
-            assertEquals(0, Duration.between(ahead.clock.instant(), time).toHours());
+            Instant time = source.clock(keys).instant();
+
+            assertEquals(
+                    0,
+                    Duration.between(Instant.parse("2100-01-01T00:00:00Z"), time)
+                            .toHours());
         }
     }
 

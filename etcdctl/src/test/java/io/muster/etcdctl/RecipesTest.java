@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class RecipesTest {
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @TempDir
     private Path directory;
@@ -140,7 +141,7 @@ class RecipesTest {
     @Test
     void aQueueHandsOutEachValueOnce() throws Exception {
         CompletableFuture<CommandLine> waits = inBackground("queue", "pop", "jobs");
-        member.keys.begun.acquire();
+        member.watches.acquire();
         etcdctl("queue", "push", "jobs", "one");
         assertEquals(new CommandLine(0, "one\n", ""), waits.get());
 

@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.etcdctl.line.Flag;
 import java.io.IOException;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Help and invalid command lines send no request and write no file, for every verb in the table.
 @Timeout(120)
 class StrictParsingTest {
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
     private final Map<String, String> env = new HashMap<>(Map.of("ETCDCTL_ENDPOINTS", member.url()));
 
     @TempDir

@@ -1,10 +1,11 @@
 package io.muster.etcdctl;
 
+import io.muster.embedded.FaultProxy;
+import io.muster.testing.Eventually;
 import io.muster.testing.Golden;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +15,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The sessions in `transcripts/*.txt`, each with a fresh member. Lines are `# remark`, `tick 5s` and `$ etcdctl
-/// words` with blanks in single quotes. The output follows, with standard error after `! `, then the exit code
-/// unless it is 0.
+/// The sessions in `transcripts/*.txt`, each with a fresh member. Lines are `# remark`, `await expiry of KEY` and
+/// `$ etcdctl words` with blanks in single quotes. The output follows, with standard error after `! `, then the exit
+/// code unless it is 0. Expiration times and the last two digits of a remaining TTL are masked.
 class TranscriptTest {
     private static final Path TRANSCRIPTS = Path.of("src/test/resources/transcripts");
     private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -31,13 +32,15 @@ class TranscriptTest {
     @MethodSource("transcripts")
     void sessionRunsAsWritten(Path file) throws IOException {
         var told = new StringBuilder();
-        try (TestMember member = TestMember.start()) {
+        try (FaultProxy member = FaultProxy.start()) {
             for (String line : Files.readAllLines(file)) {
                 if (line.startsWith("# ")) {
                     told.append(told.isEmpty() ? "" : "\n").append(line).append('\n');
-                } else if (line.startsWith("tick ")) {
+                } else if (line.startsWith("await expiry of ")) {
                     told.append(line).append('\n');
-                    member.clock.advance(Duration.parse("PT" + line.substring(5)));
+                    Eventually.await(
+                            "the key to expire", () -> run(member, "get " + line.substring("await expiry of ".length()))
+                                    .contains("Key not found"));
                 } else if (line.startsWith("$ etcdctl")) {
                     told.append(line).append('\n').append(run(member, line.substring(9)));
                 }
@@ -46,7 +49,7 @@ class TranscriptTest {
         Golden.check(file, told.toString());
     }
 
-    private static String run(TestMember member, String line) {
+    private static String run(FaultProxy member, String line) {
         List<String> args = new ArrayList<>();
         Matcher words = WORD.matcher(line);
         while (words.find()) {
@@ -57,6 +60,8 @@ class TranscriptTest {
         String text = ran.out()
                 + ran.err().lines().map(e -> "! " + e + "\n").reduce("", String::concat)
                 + (ran.exitCode() == 0 ? "" : "[exit " + ran.exitCode() + "]\n");
-        return text.replace(member.url(), "http://MEMBER");
+        return text.replace(member.url(), "http://MEMBER")
+                .replaceAll("(\"expiration\":\")[-0-9T:.]+Z", "$1TIME")
+                .replaceAll("((?:TTL: |\"ttl\":)\\d)\\d\\d", "$1xx");
     }
 }

@@ -226,8 +226,8 @@ class V3CommandsTest {
     @Test
     void describesAndChangesTheCluster() {
         String id = member.ok("member list").split(",", -1)[0];
-        assertTrue(member.ok("member list -w json --hex")
-                .contains("\"members\":[{\"ID\":\"" + id + "\",\"name\":\"one\""));
+        assertTrue(
+                member.ok("member list -w json --hex").contains("\"members\":[{\"ID\":\"" + id + "\",\"name\":\"m1\""));
         assertTrue(member.ok("endpoint status --cluster").startsWith(member.url() + ", " + id + ", 3.5.30, "));
         assertTrue(member.ok("endpoint health").startsWith(member.url() + " is healthy: "));
         assertTrue(member.ok("endpoint hashkv").matches(member.url() + ", \\d+\n"));

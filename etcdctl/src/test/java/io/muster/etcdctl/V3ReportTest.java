@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.server.OldData;
 import io.muster.keyspace.server.etcd.Takeover;
@@ -96,7 +97,7 @@ class V3ReportTest {
 
     @Test
     void importNamesWhatItOmits() {
-        try (TestMember member = TestMember.start()) {
+        try (FaultProxy member = FaultProxy.start()) {
             assertReports(0, etcdctl("--endpoints=" + member.url(), "import", "--data-dir=" + data));
         }
     }

@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// The commands of etcdctl 3 that installers call, against a member that speaks no gRPC.
 class V3StatusTest {
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @Test
     void healthWaitsForAStartingMember() {
@@ -30,7 +31,7 @@ class V3StatusTest {
 
     @Test
     void oneUnhealthyEndpointFailsTheCommand() {
-        try (TestMember other = TestMember.start()) {
+        try (FaultProxy other = FaultProxy.start()) {
             other.answer("GET /health", 200, "{\"health\":\"false\"}");
             CommandLine health = etcdctl("endpoint health --endpoints " + member.url() + " --endpoints " + other.url());
 

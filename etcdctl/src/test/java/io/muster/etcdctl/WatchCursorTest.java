@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,14 +19,14 @@ class WatchCursorTest {
     private static final int HISTORY = 1000;
 
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @TempDir
     private Path directory;
 
     @Test
     void eachWatchGoesOnWhereTheLastOneEnded() throws Exception {
-        Path file = Files.writeString(directory.resolve("cursor"), "- 0 /d\n");
+        Path file = Files.writeString(directory.resolve("cursor"), "- 1 /d\n");
         for (int i = 0; i < 10; i++) {
             member.keys.set("/d/" + i, "v" + i);
             member.keys.set("/other", "x");
@@ -34,12 +35,12 @@ class WatchCursorTest {
             CommandLine watch = watch("--recursive", "--cursor-file", file.toString(), "/d");
             assertEquals(new CommandLine(0, "[set] /d/" + i + "\nv" + i + "\n", ""), watch);
         }
-        assertEquals("- 19 /d\n", Files.readString(file));
+        assertEquals("- 20 /d\n", Files.readString(file));
     }
 
     @Test
     void currentStateIsPrintedWhenTheHistoryIsGone() throws Exception {
-        Path file = Files.writeString(directory.resolve("cursor"), "- 1 /d\n");
+        Path file = Files.writeString(directory.resolve("cursor"), "- 2 /d\n");
         member.keys.set("/d/told", "1");
         member.keys.set("/d/b", "2");
         member.keys.set("/d/a", "3");
@@ -49,7 +50,7 @@ class WatchCursorTest {
         CommandLine first = watch("--recursive", "--cursor-file", file.toString(), "/d");
         told.add(first.out());
         assertEquals(
-                "missed: changes of /d from index 2 on have left the history; continuing with the current state\n",
+                "missed: changes of /d from index 3 on have left the history; continuing with the current state\n",
                 first.err());
         told.add(watch("--recursive", "--cursor-file", file.toString(), "/d").out());
         member.keys.set("/d/c", "5");
@@ -65,7 +66,7 @@ class WatchCursorTest {
         assertEquals("1\n", watch.out());
         assertEquals(
                 "missed: " + file + " is of cluster abc, this is -; continuing with the current state\n", watch.err());
-        assertEquals("- 1 /a\n", Files.readString(file));
+        assertEquals("- 2 /a\n", Files.readString(file));
     }
 
     @Test
@@ -73,7 +74,7 @@ class WatchCursorTest {
         Path file = Files.writeString(directory.resolve("cursor"), "- 7777 /a\n");
         member.keys.set("/a", "1");
         String missed =
-                "missed: " + file + " is at index 7777, but the cluster only at 1; continuing with the current state\n";
+                "missed: " + file + " is at index 7777, but the cluster only at 2; continuing with the current state\n";
         assertEquals(new CommandLine(0, "1\n", missed), watch("--cursor-file", file.toString(), "/a"));
     }
 

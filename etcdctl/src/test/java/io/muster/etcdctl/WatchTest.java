@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.FaultProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,12 +31,12 @@ class WatchTest {
     private static final int HISTORY = 1000;
 
     @AutoClose
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @Test
     void watchPrintsTheNextValueAndEnds() throws Exception {
         CompletableFuture<CommandLine> watch = inBackground("watch", "/a");
-        member.keys.begun.acquire();
+        member.watches.acquire();
         member.keys.set("/other", "0");
         member.keys.set("/a", "1");
         assertEquals(new CommandLine(0, "1\n", ""), watch.get());
@@ -44,7 +45,7 @@ class WatchTest {
     @Test
     void recursiveWatchNamesActionAndKey() throws Exception {
         CompletableFuture<CommandLine> watch = inBackground("watch", "--recursive", "/d");
-        member.keys.begun.acquire();
+        member.watches.acquire();
         member.keys.set("/d/x/y", "1");
         assertEquals(new CommandLine(0, "[set] /d/x/y\n1\n", ""), watch.get());
     }
@@ -54,14 +55,14 @@ class WatchTest {
         member.keys.set("/a", "1");
         member.keys.set("/a", "2");
         member.keys.set("/a", "3");
-        assertEquals("2\n", etcdctl("watch", "--after-index", "1", "/a").out());
-        assertEquals("3\n", etcdctl("watch", "/a", "-after-index=0x2").out());
+        assertEquals("2\n", etcdctl("watch", "--after-index", "2", "/a").out());
+        assertEquals("3\n", etcdctl("watch", "/a", "-after-index=0x3").out());
     }
 
     @Test
     void watchPassesOverDirectories() throws Exception {
         CompletableFuture<CommandLine> watch = inBackground("watch", "--recursive", "/");
-        member.keys.begun.acquire();
+        member.watches.acquire();
         assertEquals(0, etcdctl("mkdir", "/d").exitCode());
         member.keys.set("/d/a", "1");
         assertEquals("[set] /d/a\n1\n", watch.get().out());
@@ -71,7 +72,7 @@ class WatchTest {
     void watchForeverMissesNothingBetweenPolls() throws Exception {
         var reader = new ReaderOfLines(50);
         CompletableFuture<Integer> watch = forever(reader, "watch", "--forever", "/a");
-        member.keys.begun.acquire();
+        member.watches.acquire();
         for (int i = 0; i < 50; i++) {
             member.keys.set("/a", "value " + i);
         }
@@ -83,25 +84,25 @@ class WatchTest {
     void watchForeverSaysWhenHistoryIsGoneAndGoesOn() throws Exception {
         var reader = new ReaderOfLines(1);
         outgrowHistory();
-        CompletableFuture<Integer> watch = forever(reader, "watch", "--forever", "--after-index", "1", "/a");
-        member.keys.begun.acquire(2);
+        CompletableFuture<Integer> watch = forever(reader, "watch", "--forever", "--after-index", "2", "/a");
+        member.watches.acquire(2);
         member.keys.set("/a", "new");
         watch.get();
         assertEquals(List.of("new"), reader.lines());
         assertEquals(
                 List.of(
-                        "missed: changes of /a from index 2 on have left the history; continuing with the current state"),
+                        "missed: changes of /a from index 3 on have left the history; continuing with the current state"),
                 reader.complaints());
     }
 
     @Test
     void watchForOneEventFailsWhenHistoryIsGone() {
         outgrowHistory();
-        CommandLine watch = etcdctl("watch", "--after-index", "1", "/a");
+        CommandLine watch = etcdctl("watch", "--after-index", "2", "/a");
         assertEquals(4, watch.exitCode());
         assertEquals(
                 "Error:  401: The event in requested index is outdated and cleared"
-                        + " (the requested history has been cleared [3/2]) [1002]\n",
+                        + " (the requested history has been cleared [4/3]) [1003]\n",
                 watch.err());
     }
 
@@ -116,11 +117,11 @@ class WatchTest {
                 "sh",
                 "-c",
                 "echo $ETCD_WATCH_ACTION $ETCD_WATCH_KEY $ETCD_WATCH_VALUE $ETCD_WATCH_MODIFIED_INDEX >>" + told);
-        member.keys.begun.acquire();
+        member.watches.acquire();
         for (int i = 0; i < 30; i++) {
             member.keys.set("/d/a", "value" + i);
         }
-        member.keys.begun.acquire(30);
+        member.watches.acquire(30);
         member.close();
         CommandLine ended = watch.get();
         assertEquals(4, ended.exitCode());
@@ -128,7 +129,7 @@ class WatchTest {
                 ended.err().startsWith("Error:  client: etcd cluster is unavailable or misconfigured\n"), ended::err);
         assertEquals(
                 IntStream.range(0, 30)
-                        .mapToObj(i -> "set /d/a value" + i + " " + (i + 1))
+                        .mapToObj(i -> "set /d/a value" + i + " " + (i + 2))
                         .toList(),
                 Files.readAllLines(told));
     }
@@ -136,7 +137,7 @@ class WatchTest {
     @Test
     void execWatchNamesAProgramThatCannotBeRun() throws Exception {
         CompletableFuture<CommandLine> watch = inBackground("exec-watch", "/a", "--", "/no/such/program");
-        member.keys.begun.acquire();
+        member.watches.acquire();
         member.keys.set("/a", "1");
         assertEquals(
                 new CommandLine(1, "", "exec: /no/such/program: cannot be run; is it installed and executable?\n"),
@@ -149,7 +150,7 @@ class WatchTest {
     void interruptEndsAWatchWithSuccess(String signal) throws Exception {
         Process watch = process("watch", "--forever", "/a");
         try (var lines = watch.inputReader(StandardCharsets.UTF_8)) {
-            member.keys.begun.acquire();
+            member.watches.acquire();
             member.keys.set("/a", "é");
             assertEquals("é", lines.readLine());
             assertEquals(0, ended(watch, signal));

@@ -1,12 +1,11 @@
 package io.muster.fleetd;
 
-import io.muster.keyspace.server.tls.TlsFiles;
-
 import io.muster.fleetd.api.ApiServer;
 import io.muster.fleetd.machine.DBusSystemd;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.process.Signals;
 import io.muster.keyspace.server.process.StandardOutput;
+import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +25,7 @@ public final class FleetDaemon {
     private FleetDaemon() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-TlsFiles.acceptAnyServerName();
+        TlsFiles.acceptAnyServerName();
         StandardOutput output = StandardOutput.install(true);
         RunningNode node;
         try {

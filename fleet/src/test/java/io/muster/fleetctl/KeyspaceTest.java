@@ -57,7 +57,7 @@ class KeyspaceTest extends WithCluster {
                 "",
                 "list-machines",
                 "--fields=ip",
-                "--endpoint=" + away + ", " + cluster.keyspace.url());
+                "--endpoint=" + away + ", " + cluster.etcd.url());
         CommandLine line = run("list-machines", "--endpoint=" + away);
         assertEquals(1, line.exitCode());
         assertTrue(line.err().startsWith("Error reading the cluster from its keyspace ("), line.err());

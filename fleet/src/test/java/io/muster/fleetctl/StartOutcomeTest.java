@@ -24,7 +24,7 @@ class StartOutcomeTest extends WithCluster {
     private static final Duration TTL = Duration.ofHours(1);
 
     private void placeWithoutAgents() {
-        cluster.keyspace.afterLook = () -> {};
+        cluster.afterLook = () -> {};
         cluster.registry.put("a.service", FILE, TargetState.LOADED);
         cluster.registry.place("a.service", TestCluster.FIRST);
     }

@@ -1,17 +1,21 @@
 package io.muster.fleetctl;
 
+import io.muster.embedded.FaultProxy;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.FleetKeys;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
+import io.muster.fleetd.Clients;
 import io.muster.fleetd.api.Access;
 import io.muster.fleetd.api.ApiServer;
 import io.muster.fleetd.api.FleetApi;
 import io.muster.fleetd.store.Answer;
+import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.fleetd.store.Question;
 import io.muster.keyspace.Key;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,22 +35,34 @@ final class TestCluster implements AutoCloseable {
     final Map<String, String> env = new HashMap<>();
     /// What units print, by question. Each answer is given once; without one, the daemon cannot tell.
     final Map<Question, Deque<Answer>> printouts = new HashMap<>();
-    final TestKeyspace keyspace;
+    final FaultProxy etcd = FaultProxy.start();
+    final KeyspaceClient keyspace;
     final FleetKeys keys;
     final Registry registry;
     final Machines machines;
     final TestMachines agents;
     final ApiServer api;
+    private final KeyspaceClient direct;
     private final Path dir;
+
+    /// What happens after each look at the states of units.
+    volatile Runnable afterLook;
 
     TestCluster(Path dir) throws Exception {
         this.dir = dir;
-        keyspace = new TestKeyspace();
+        keyspace = Clients.of(URI.create(etcd.url()));
         keys = new FleetKeys(keyspace, ROOT);
         registry = new Registry(keyspace, ROOT);
         machines = new Machines(keyspace, ROOT);
-        agents = new TestMachines(keys, registry, machines);
-        keyspace.afterLook = agents::step;
+        // The machines' own looks bypass the proxy, which would make them take another step.
+        direct = Clients.of(etcd.keys.url());
+        agents = new TestMachines(new FleetKeys(direct, ROOT), new Registry(direct, ROOT), new Machines(direct, ROOT));
+        afterLook = agents::step;
+        etcd.afterRead(path -> {
+            if (path.contains("/states")) {
+                afterLook.run();
+            }
+        });
         add(new Machine(FIRST, "10.0.0.1", Map.of("disk", "ssd")));
         machines.setMetadata(FIRST, "zone", "b");
         add(new Machine(SECOND, "10.0.0.2", Map.of()));
@@ -88,7 +104,7 @@ final class TestCluster implements AutoCloseable {
     /// Has commands go to the keyspace, as if no daemon answered.
     void useKeyspace() {
         env.put("FLEETCTL_DRIVER", "etcd");
-        env.put("FLEETCTL_ENDPOINT", keyspace.url());
+        env.put("FLEETCTL_ENDPOINT", etcd.url());
     }
 
     CommandLine run(String... args) {
@@ -99,5 +115,7 @@ final class TestCluster implements AutoCloseable {
     public void close() {
         api.close();
         keyspace.close();
+        direct.close();
+        etcd.close();
     }
 }

@@ -22,7 +22,6 @@ final class TestMachines {
     private final Registry registry;
     private final Machines machines;
     private final Map<String, Integer> starts = new HashMap<>();
-    private boolean steps;
 
     TestMachines(FleetKeys keys, Registry registry, Machines machines) {
         this.keys = keys;
@@ -35,18 +34,14 @@ final class TestMachines {
     }
 
     synchronized void step() {
-        // a step looks at the states itself
-        if (!steps) {
-            steps = true;
-            if (!isIdle()) {
-                forget();
-                place();
-                registry.units().forEach(unit -> unit.machine().ifPresent(machine -> run(unit, machine)));
-                registry.units().stream()
-                        .filter(unit -> unit.isGlobal() && unit.desired() == TargetState.LAUNCHED)
-                        .forEach(unit -> machines.list().forEach(machine -> settle(unit, machine.id())));
-            }
-            steps = false;
+
+        if (!isIdle()) {
+            forget();
+            place();
+            registry.units().forEach(unit -> unit.machine().ifPresent(machine -> run(unit, machine)));
+            registry.units().stream()
+                    .filter(unit -> unit.isGlobal() && unit.desired() == TargetState.LAUNCHED)
+                    .forEach(unit -> machines.list().forEach(machine -> settle(unit, machine.id())));
         }
     }
 

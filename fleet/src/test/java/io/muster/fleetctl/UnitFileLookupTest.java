@@ -78,7 +78,7 @@ class UnitFileLookupTest extends WithCluster {
     @Test
     void foreign404IsNotAMissingUnit() {
         for (String verb : List.of("destroy", "stop", "unload", "cat")) {
-            refused("not from the fleet API", "--endpoint=" + cluster.keyspace.url(), verb, "a");
+            refused("not from the fleet API", "--endpoint=" + cluster.etcd.url(), verb, "a");
         }
     }
 }

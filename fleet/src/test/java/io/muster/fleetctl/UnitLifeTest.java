@@ -114,7 +114,7 @@ class UnitLifeTest extends WithCluster {
     void aLongWaitEndsWhenTheApiStaysAway() throws Exception {
         String file = file("m.service", SLEEPER + "[X-Fleet]\nMachineMetadata=planet=mars\n");
         var looks = new CountDownLatch(5);
-        cluster.keyspace.afterLook = looks::countDown;
+        cluster.afterLook = looks::countDown;
         var start = CompletableFuture.supplyAsync(() -> run("start", file));
         assertTrue(looks.await(20, TimeUnit.SECONDS));
         cluster.api.close();
@@ -126,7 +126,7 @@ class UnitLifeTest extends WithCluster {
     @Test
     void aRequestTimeoutOfZeroWaitsForASlowResponse() throws IOException {
         String file = file("a.service", SLEEPER);
-        cluster.keyspace.afterLook = () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+        cluster.afterLook = () -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
         check(0, "Unit a.service inactive\n", "", "--request-timeout=0", "submit", file);
     }
 

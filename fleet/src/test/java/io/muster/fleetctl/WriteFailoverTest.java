@@ -32,12 +32,12 @@ class WriteFailoverTest extends WithCluster {
 
     @Test
     void writeWithoutResponseIsNotResent() throws IOException {
-        assertUnknown(destroy("etcd", cluster.keyspace.url(), NO_RESPONSE));
+        assertUnknown(destroy("etcd", cluster.etcd.url(), NO_RESPONSE));
     }
 
     @Test
     void writeWithServerErrorIsNotResent() throws IOException {
-        assertUnknown(destroy("etcd", cluster.keyspace.url(), 500));
+        assertUnknown(destroy("etcd", cluster.etcd.url(), 500));
     }
 
     @ParameterizedTest
@@ -49,7 +49,7 @@ class WriteFailoverTest extends WithCluster {
     @Test
     void interruptedReplacementNamesTheRemedy() throws IOException {
         String changed = file("a.service", "[Service]\nExecStart=/bin/true\n");
-        CommandLine result = write("etcd", cluster.keyspace.url(), NO_RESPONSE, "submit", "--replace", changed);
+        CommandLine result = write("etcd", cluster.etcd.url(), NO_RESPONSE, "submit", "--replace", changed);
 
         assertUnknown(result);
         assertTrue(result.err().contains("Unit a.service may have been removed. Repeat the command"), result.err());
@@ -58,7 +58,7 @@ class WriteFailoverTest extends WithCluster {
     @ParameterizedTest
     @ValueSource(ints = {405, 501})
     void rejectedWriteGoesToTheNextEndpoint(int status) throws IOException {
-        assertEquals(new CommandLine(0, "Destroyed a.service\n", ""), destroy("etcd", cluster.keyspace.url(), status));
+        assertEquals(new CommandLine(0, "Destroyed a.service\n", ""), destroy("etcd", cluster.etcd.url(), status));
         assertEquals(1, writes.get());
         assertFalse(unitExists());
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
@@ -45,7 +46,7 @@ class ApiTest {
     private static final String SLEEP = "{\"name\":\"ExecStart\",\"section\":\"Service\",\"value\":\"/bin/sleep 1\"}";
     private static final String BODY = "{\"options\":[" + SLEEP + "]}";
 
-    private LocalEtcd etcd;
+    private MusterCluster etcd;
     private KeyspaceClient client;
     private Registry registry;
     private Machines machines;
@@ -56,8 +57,8 @@ class ApiTest {
 
     @BeforeAll
     void start(@TempDir Path directory) throws Exception {
-        etcd = new LocalEtcd(directory);
-        client = etcd.client();
+        etcd = MusterCluster.builder().directory(directory.resolve("etcd")).start();
+        client = Clients.of(etcd);
         registry = new Registry(client, Key.of("/fleet"));
         machines = new Machines(client, Key.of("/fleet"));
         server = new ApiServer(

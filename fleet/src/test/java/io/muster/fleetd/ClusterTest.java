@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.MusterCluster;
 import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
@@ -47,7 +48,7 @@ class ClusterTest {
     private static final UnitFile GLOBAL = UnitFile.parse(SLEEP.text() + "[X-Fleet]\nGlobal=true\n");
 
     private final Map<String, Member> members = new TreeMap<>();
-    private LocalEtcd etcd;
+    private MusterCluster etcd;
     private KeyspaceClient client;
     private Registry registry;
 
@@ -55,8 +56,8 @@ class ClusterTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
-        etcd = new LocalEtcd(directory);
-        client = etcd.client();
+        etcd = MusterCluster.builder().directory(directory.resolve("etcd")).start();
+        client = Clients.of(etcd);
         registry = new Registry(client, ROOT);
         for (String id : List.of("m1", "m2", "m3")) {
             members.put(id, launch(id, directory.resolve(id), TTL));
@@ -80,7 +81,7 @@ class ClusterTest {
     }
 
     private Member launch(String id, Path units, Duration ttl, MemorySystemd systemd) {
-        KeyspaceClient own = etcd.client();
+        KeyspaceClient own = Clients.of(etcd);
         var machine = new Machine(id, "127.0.0.1", Map.of());
         var settings = new FleetNode.Settings(
                 ROOT, machine, ttl, Duration.ofMillis(500), units, false, false, ttl.equals(FENCED), false);
@@ -201,12 +202,13 @@ class ClusterTest {
         Eventually.await("the global unit is everywhere", () -> members.values().stream()
                 .allMatch(member -> member.systemd.isRunning("g.service")));
         Map<String, List<String>> before = calls();
-        etcd.kill();
+        etcd.leader().stop();
         var api = members.values().stream().map(member -> member.node).toList();
         Deadline lost = Deadline.in(TTL);
         Eventually.await("all notice", () -> api.stream().noneMatch(FleetNode::isConnected));
         Eventually.await("no machine's key is alive", lost::hasPassed);
-        etcd.restart();
+        etcd.members().getFirst().restart();
+        etcd.awaitReady();
         Eventually.await("all are back", () -> api.stream().allMatch(FleetNode::isConnected));
         // a new unit shows that engine and agents are at work again
         registry.put("c.service", SLEEP, TargetState.LAUNCHED);
@@ -284,8 +286,8 @@ class ClusterTest {
         Set<String> machines = new LinkedHashSet<>();
         long next = 1;
         while (machines.size() < members.size()) {
-            URI reports = URI.create(
-                    etcd.url + "/v2/keys" + ROOT + "/states/" + unit + "?wait=true&recursive=true&waitIndex=" + next);
+            URI reports = URI.create(etcd.clientUrls().getFirst() + "/v2/keys" + ROOT + "/states/" + unit
+                    + "?wait=true&recursive=true&waitIndex=" + next);
             byte[] answer = Probe.get(reports).body().getBytes(StandardCharsets.UTF_8);
             if (!(EventJson.read(answer) instanceof Reply.Happened(Event event))) {
                 throw new AssertionError(reports + " has no history");

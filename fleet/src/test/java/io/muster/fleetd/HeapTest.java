@@ -3,6 +3,7 @@ package io.muster.fleetd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.MusterCluster;
 import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.unit.TargetState;
@@ -51,8 +52,10 @@ class HeapTest {
 
     @Test
     void runsAndListsMoreUnitsThanFitInHeap(@TempDir Path directory) throws Exception {
-        try (var etcd = new LocalEtcd(directory);
-                KeyspaceClient client = etcd.client()) {
+        try (var etcd = MusterCluster.builder()
+                        .directory(directory.resolve("etcd"))
+                        .start();
+                KeyspaceClient client = Clients.of(etcd)) {
             var registry = new Registry(client, ROOT);
             String filler = ("Environment=A=" + "x".repeat(2000) + "\n").repeat(200);
             for (int i = 0; i < UNITS; i++) {
@@ -73,7 +76,7 @@ class HeapTest {
                             "-cp",
                             System.getProperty("java.class.path"),
                             Daemon.class.getName(),
-                            etcd.url.toString(),
+                            etcd.clientUrls().getFirst().toString(),
                             directory.toString())
                     .redirectErrorStream(true)
                     .redirectOutput(directory.resolve("log").toFile())

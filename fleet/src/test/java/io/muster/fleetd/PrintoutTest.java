@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.unit.TargetState;
@@ -43,7 +44,7 @@ class PrintoutTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Question STATUS = new Question.Status("a.service");
 
-    private LocalEtcd etcd;
+    private MusterCluster etcd;
     private KeyspaceClient client;
     private Registry registry;
     private FleetNode first;
@@ -52,8 +53,8 @@ class PrintoutTest {
 
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
-        etcd = new LocalEtcd(directory);
-        client = etcd.client();
+        etcd = MusterCluster.builder().directory(directory.resolve("etcd")).start();
+        client = Clients.of(etcd);
         registry = new Registry(client, ROOT);
         first = node("m1", directory);
         second = node("m2", directory);

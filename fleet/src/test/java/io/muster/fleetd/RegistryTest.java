@@ -17,6 +17,9 @@ import io.muster.fleetd.store.KnownUnits;
 import io.muster.fleetd.store.Leadership;
 import io.muster.fleetd.store.UnusedFiles;
 import io.muster.keyspace.Key;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
+import io.muster.testing.Prerequisites;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -41,24 +44,37 @@ class RegistryTest {
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final UnitFile FILE = UnitFile.parse("[Service]\nExecStart=/bin/echo <a>\n");
 
-    private LocalEtcd etcd;
+    /// This suite uses Debian's etcd, on which fleetd must run too.
+    private final Path program = Prerequisites.program("etcd", "etcd-server");
+
+    private final URI url = URI.create("http://127.0.0.1:" + Ports.free());
+    private Process etcd;
     private KeyspaceClient client;
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        etcd = new LocalEtcd(directory);
-        client = etcd.client();
+        etcd = new ProcessBuilder(
+                        program.toString(),
+                        "--enable-v2=true",
+                        "--data-dir=" + directory.resolve("etcd"),
+                        "--listen-client-urls=" + url,
+                        "--advertise-client-urls=" + url,
+                        "--listen-peer-urls=http://127.0.0.1:" + Ports.free())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("etcd.log").toFile())
+                .start();
+        Eventually.await("etcd", () -> Probe.get(url.resolve("/health")).body().contains("true"));
+        client = Clients.of(url);
     }
 
     @AfterAll
     void stop() {
         client.close();
-        etcd.close();
+        etcd.destroyForcibly().onExit().join();
     }
 
     private String value(String key) throws IOException, InterruptedException {
-        return JsonValue.parse(
-                        Probe.get(URI.create(etcd.url + "/v2/keys" + key)).body())
+        return JsonValue.parse(Probe.get(URI.create(url + "/v2/keys" + key)).body())
                 .member("node")
                 .orElseThrow()
                 .text("value");
@@ -115,7 +131,7 @@ class RegistryTest {
     void aStateThatIsNoWordIsInactiveAndCanBeDestroyed() throws Exception {
         var registry = new Registry(client, Key.of("/words"));
         registry.put("a.service", FILE, TargetState.LOADED);
-        URI key = URI.create(etcd.url + "/v2/keys/words/job/a.service/target-state?value=running");
+        URI key = URI.create(url + "/v2/keys/words/job/a.service/target-state?value=running");
         assertEquals(200, Probe.send("PUT", key, "").statusCode());
         assertEquals(
                 TargetState.INACTIVE, registry.unit("a.service").orElseThrow().desired());
@@ -129,7 +145,7 @@ class RegistryTest {
         registry.put("a.service", FILE, TargetState.LOADED);
         registry.put("b.service", FILE, TargetState.LOADED);
         assertEquals(2, known.all().size());
-        URI units = URI.create(etcd.url + "/v2/keys/cleared/job?recursive=true");
+        URI units = URI.create(url + "/v2/keys/cleared/job?recursive=true");
         assertEquals(200, Probe.send("DELETE", units, "").statusCode());
         assertEquals(KnownUnits.Concern.THIS_MACHINE, known.follow(MACHINE));
         assertEquals(List.of(), known.all());
@@ -139,7 +155,7 @@ class RegistryTest {
     void whatAnEndedWatchMissedIsReadAnew() {
         Key root = Key.of("/missed");
         var registry = new Registry(client, root);
-        try (KeyspaceClient own = etcd.client()) {
+        try (KeyspaceClient own = Clients.of(url)) {
             var known = new KnownUnits(own, root, registry.files(), true);
             assertEquals(List.of(), known.all());
             registry.put("a.service", FILE, TargetState.LAUNCHED);
@@ -168,7 +184,7 @@ class RegistryTest {
         registry.put("a.service", FILE, TargetState.INACTIVE);
         registry.put("b.service", other, TargetState.INACTIVE);
         registry.destroy("b.service");
-        URI file = URI.create(etcd.url + "/v2/keys/files/unit/" + other.hash());
+        URI file = URI.create(url + "/v2/keys/files/unit/" + other.hash());
         files.sweep();
         assertEquals(200, Probe.get(file).statusCode());
         files.sweep();

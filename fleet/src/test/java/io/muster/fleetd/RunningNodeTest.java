@@ -3,6 +3,7 @@ package io.muster.fleetd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
@@ -32,8 +33,8 @@ class RunningNodeTest {
             Map.of("metadata", "disk=ssd", "public_ip", "10.0.0.1", "engine_reconcile_interval", "0.5"));
     private final MemorySystemd systemd = new MemorySystemd();
 
-    private RunningNode launch(LocalEtcd etcd, Path directory) throws Exception {
-        given.put("etcd_servers", etcd.url.toString());
+    private RunningNode launch(MusterCluster etcd, Path directory) throws Exception {
+        given.put("etcd_servers", etcd.clientUrls().getFirst().toString());
         given.put("units_directory", directory.resolve("units").toString());
         RunningNode node = new RunningNode("m1", () -> new Options(given), systemd);
         node.start();
@@ -47,8 +48,10 @@ class RunningNodeTest {
 
     @Test
     void newOptionsApplyWhileTheUnitsRunOn(@TempDir Path directory) throws Exception {
-        try (LocalEtcd etcd = new LocalEtcd(directory);
-                KeyspaceClient client = etcd.client()) {
+        try (MusterCluster etcd = MusterCluster.builder()
+                        .directory(directory.resolve("etcd"))
+                        .start();
+                KeyspaceClient client = Clients.of(etcd)) {
             Registry registry = new Registry(client, ROOT);
             Machines machines = new Machines(client, ROOT);
             RunningNode node = launch(etcd, directory);
@@ -81,8 +84,10 @@ class RunningNodeTest {
 
     @Test
     void aUnitLeavesAMachineThatIsNoLongerWhatItNeeds(@TempDir Path directory) throws Exception {
-        try (LocalEtcd etcd = new LocalEtcd(directory);
-                KeyspaceClient client = etcd.client()) {
+        try (MusterCluster etcd = MusterCluster.builder()
+                        .directory(directory.resolve("etcd"))
+                        .start();
+                KeyspaceClient client = Clients.of(etcd)) {
             Registry registry = new Registry(client, ROOT);
             RunningNode node = launch(etcd, directory);
             UnitFile choosy = UnitFile.parse(SLEEP.text() + "[X-Fleet]\nMachineMetadata=disk=ssd\n");
@@ -132,12 +137,18 @@ class RunningNodeTest {
                 "etcd_cafile", certificate,
                 "etcd_certfile", certificate,
                 "etcd_keyfile", String.valueOf(own.key())));
-        try (LocalEtcd etcd = new LocalEtcd(directory, own)) {
+        try (MusterCluster etcd = MusterCluster.builder()
+                .flags(
+                        "--cert-file=" + certificate,
+                        "--key-file=" + own.key(),
+                        "--trusted-ca-file=" + certificate,
+                        "--client-cert-auth")
+                .start()) {
             RunningNode node = launch(etcd, directory);
             Eventually.await("the keyspace answers", node::isConnected);
             node.leave();
             node.api().close();
-            assertTrue(etcd.url.toString().startsWith("https:"));
+            assertTrue(etcd.clientUrls().getFirst().toString().startsWith("https:"));
         }
     }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
@@ -43,7 +44,7 @@ class SafetyTest {
     private static final Duration TTL = Duration.ofMinutes(5);
 
     private final Deque<Runnable> cleanup = new ArrayDeque<>();
-    private LocalEtcd etcd;
+    private MusterCluster etcd;
     private KeyspaceClient client;
     private Path directory;
     private Key root;
@@ -55,8 +56,8 @@ class SafetyTest {
 
     @BeforeAll
     void startEtcd(@TempDir Path data) throws IOException {
-        etcd = new LocalEtcd(data);
-        client = etcd.client();
+        etcd = MusterCluster.builder().directory(data.resolve("etcd")).start();
+        client = Clients.of(etcd);
     }
 
     @AfterAll
@@ -203,7 +204,7 @@ class SafetyTest {
         Files.writeString(
                 directory.resolve("m1/.renewed"),
                 Long.toString(System.nanoTime() - TTL.minusSeconds(29).toNanos()));
-        KeyspaceClient cutOff = etcd.client();
+        KeyspaceClient cutOff = Clients.of(etcd);
         cutOff.close();
         node("m1", first, cutOff);
         Eventually.await(

@@ -3,7 +3,7 @@ package io.muster.locksmith;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.etcdctl.TestMember;
+import io.muster.embedded.FaultProxy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LocksmithctlTest {
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
 
     @TempDir
     private Path directory;
@@ -138,7 +138,7 @@ class LocksmithctlTest {
 
     @Test
     void unhealthyMemberIsDownDespiteItsPeerConnection() {
-        try (TestMember second = TestMember.start()) {
+        try (FaultProxy second = FaultProxy.start()) {
             second.answer("GET /health", 503, "{\"health\":\"false\"}");
             advertise(second.url(), "1");
             assertDown("two");

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.etcdctl.TestMember;
+import io.muster.embedded.FaultProxy;
 import io.muster.etcdctl.cluster.CommandFailure;
 import io.muster.etcdctl.line.Arguments;
 import io.muster.keyspace.reboot.LockOutcome.Done;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// A machine whose programs are scripts, and whose time passes at once.
 class RebooterTest {
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
     private final Map<Integer, Event> events = new TreeMap<>();
 
     @TempDir

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.etcdctl.TestMember;
+import io.muster.embedded.FaultProxy;
 import io.muster.etcdctl.line.Flag;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Help and invalid command lines send no request and run no program.
 @Timeout(120)
 class StrictParsingTest {
-    private final TestMember member = TestMember.start();
+    private final FaultProxy member = FaultProxy.start();
     private final Map<String, String> environment = new HashMap<>();
 
     @TempDir

@@ -1,10 +1,9 @@
 package io.muster.agent;
 
-import io.muster.keyspace.server.tls.TlsFiles;
-
 import io.muster.keyspace.server.process.ProductVersion;
 import io.muster.keyspace.server.process.StandardOutput;
 import io.muster.keyspace.server.process.StartFailure;
+import io.muster.keyspace.server.tls.TlsFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +36,7 @@ public final class NodeAgent {
     private NodeAgent() {}
 
     public static void main(String[] args) {
-TlsFiles.acceptAnyServerName();
+        TlsFiles.acceptAnyServerName();
         StandardOutput output = StandardOutput.install(true);
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);

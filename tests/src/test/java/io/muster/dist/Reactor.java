@@ -34,7 +34,8 @@ final class Reactor {
     static JavaClasses mainClasses() {
         return new ClassFileImporter()
                 .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
-                .withImportOption(location -> !location.contains("/io/muster/shaded/")).importPackages("io.muster");
+                .withImportOption(location -> !location.contains("/io/muster/shaded/"))
+                .importPackages("io.muster");
     }
 
     /// The module that a class was built in.

@@ -1,12 +1,5 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.raft.MemberView;
-import io.muster.keyspace.server.tls.TlsFiles;
-
-import io.muster.keyspace.server.raft.Machine;
-
-import java.time.Duration;
-
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -35,11 +28,14 @@ import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.process.StopSignal;
 import io.muster.keyspace.server.process.SystemdNotice;
+import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberSettings;
+import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.WrittenState;
 import io.muster.keyspace.server.raft.engine.RaftStatus;
 import io.muster.keyspace.server.tls.CertificateMeters;
+import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.v04.MachineRemoval;
@@ -96,7 +92,7 @@ public final class KeyspaceServer implements RunningServer {
         System.getProperties().putIfAbsent("sun.net.inetaddr.ttl", "1");
         Security.setProperty("networkaddress.cache.negative.ttl", "1");
         TlsFiles.acceptAnyServerName();
-ProcessName.take();
+        ProcessName.take();
         LeveledLogs.install();
         StopSignal.runAndExit(() -> run(List.of(args)));
     }
@@ -110,7 +106,9 @@ ProcessName.take();
             Membership membership,
             ServerTlsSetup tls,
             ClientSockets sockets,
-            @Nullable WrittenState written, Machine machine) throws StartFailure {
+            @Nullable WrittenState written,
+            Machine machine)
+            throws StartFailure {
         log().info(
                         "starting member {} in cluster {}",
                         membership.self().hexId(),
@@ -182,13 +180,17 @@ ProcessName.take();
     }
 
     /// The running member.
-public MemberView view() { return member; }
+    public MemberView view() {
+        return member;
+    }
 
-/// Whether it has stopped, which a removed member does by itself.
-public boolean isStopped() { return closed.getCount() == 0; }
+    /// Whether it has stopped, which a removed member does by itself.
+    public boolean isStopped() {
+        return closed.getCount() == 0;
+    }
 
-@Override
-public void awaitStop() throws InterruptedException {
+    @Override
+    public void awaitStop() throws InterruptedException {
         closed.await();
     }
 
@@ -323,7 +325,9 @@ public void awaitStop() throws InterruptedException {
             ServerConfig config,
             Membership membership,
             ServerTlsSetup tls,
-            @Nullable WrittenState written, Machine machine, MeterRegistry meters)
+            @Nullable WrittenState written,
+            Machine machine,
+            MeterRegistry meters)
             throws StartFailure {
         List<PeerPort.Listen> listen = config.addresses().listenPeers().stream()
                 .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
@@ -348,7 +352,9 @@ public void awaitStop() throws InterruptedException {
                             peerPort,
                             config.forceNewCluster(),
                             OffsetClock.ofProcess(),
-                            written), machine, meters);
+                            written),
+                    machine,
+                    meters);
             v3Roots.complete(new V3Roots(member));
             return member;
         } catch (UnusableDataDir | ListenFailure e) {

@@ -1,7 +1,5 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.raft.Machine;
-
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
@@ -12,6 +10,7 @@ import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.WrittenState;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,11 +39,11 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     /// @throws StartFailure with a line for the user; nothing stays open
     /// @throws InterruptedException when interrupted while waiting; nothing stays open
     static RunningServer start(ServerConfig given) throws StartFailure, InterruptedException {
-return start(given, Machine.REAL);
-}
+        return start(given, Machine.REAL);
+    }
 
-/// The same, with the machine that a member runs on.
-static RunningServer start(ServerConfig given, Machine machine) throws StartFailure, InterruptedException {
+    /// The same, with the machine that a member runs on.
+    static RunningServer start(ServerConfig given, Machine machine) throws StartFailure, InterruptedException {
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         given.logging().levels().apply();
         StartLog.greet(given, log);

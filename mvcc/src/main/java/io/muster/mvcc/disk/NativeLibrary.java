@@ -1,10 +1,9 @@
 package io.muster.mvcc.disk;
 
-import java.net.URL;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,12 +17,12 @@ final class NativeLibrary {
 
     static synchronized void load() {
         URL jar = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
-if (!jar.getProtocol().equals("file")) {
-// nested in the jar of a program that embeds Muster
-RocksDB.loadLibrary();
-return;
-}
-Path directory = beside(jar);
+        if (!jar.getProtocol().equals("file")) {
+            // nested in the jar of a program that embeds Muster
+            RocksDB.loadLibrary();
+            return;
+        }
+        Path directory = beside(jar);
         try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjni*")) {
             if (libraries.iterator().hasNext()) {
                 RocksDB.loadLibrary(List.of(directory.toString()));
@@ -37,7 +36,8 @@ Path directory = beside(jar);
         }
     }
 
-    private static Path beside(URL jar) { try {
+    private static Path beside(URL jar) {
+        try {
             return Path.of(jar.toURI()).resolveSibling(".").normalize();
         } catch (URISyntaxException e) {
             throw new IllegalStateException(e);

@@ -32,6 +32,6 @@ public final class V3Bench {
         trials.add(TlsTrial.warm());
         trials.add(new GetCommandTrial());
         trials.add(new EmbeddedTrial());
-return trials;
+        return trials;
     }
 }

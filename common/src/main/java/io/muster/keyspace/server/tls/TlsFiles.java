@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 /// @param authorities the authorities that may sign the other side's certificate; empty for those of the
 ///     machine
 public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path> authorities) {
-    
 
     public TlsFiles {
         if ((certificate == null) != (key == null)) {
@@ -50,12 +49,12 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
     }
 
     /// Keeps the JDK from rejecting a client whose SNI has an underscore; servers have one certificate for all names.
-/// It affects the whole JVM, so only `main` methods call it, before the first use of TLS.
-public static void acceptAnyServerName() {
-System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
-}
+    /// It affects the whole JVM, so only `main` methods call it, before the first use of TLS.
+    public static void acceptAnyServerName() {
+        System.getProperties().putIfAbsent("jdk.tls.server.disableExtensions", "server_name");
+    }
 
-/// Reads the files and creates the context for connections.
+    /// Reads the files and creates the context for connections.
     ///
     /// @throws UnusableTls naming the file, and the certificate if there is one
     public SSLContext context() throws UnusableTls {

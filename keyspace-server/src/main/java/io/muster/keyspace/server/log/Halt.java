@@ -4,7 +4,7 @@ package io.muster.keyspace.server.log;
 /// have lost data that it should keep, and may still report success on the next try.
 public interface Halt {
     /// Ends the process at once, with this as its last line. Returns only in tests and embedded members; the
-/// caller must then stop by itself.
+    /// caller must then stop by itself.
     void halt(String line);
 
     /// Ends the JVM without its shutdown hooks, which could still acknowledge writes.

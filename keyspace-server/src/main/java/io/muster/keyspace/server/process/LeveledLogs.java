@@ -1,7 +1,6 @@
 package io.muster.keyspace.server.process;
 
 import java.time.Instant;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
@@ -15,7 +14,6 @@ import org.slf4j.simple.SimpleServiceProvider;
 /// A provider of slf4j's simple log, whose level and format can be changed at run time. Loggers of other
 /// libraries never log more than their configured level.
 public final class LeveledLogs extends SimpleServiceProvider {
-    
 
     private static volatile boolean json;
 
@@ -28,14 +26,10 @@ public final class LeveledLogs extends SimpleServiceProvider {
         System.setProperty("slf4j.internal.verbosity", "WARN");
     }
 
-    
-
     /// Writes each line as an object from now on, as etcd does with `--logger=zap`.
     public static void writeJson() {
         json = true;
     }
-
-    
 
     @Override
     public ILoggerFactory getLoggerFactory() {

@@ -29,15 +29,22 @@ public interface Heap {
     }
 
     /// Another program's heap, whose use says nothing about the member. It never counts as full.
-record Unmanaged(long mostBytes) implements Heap {
-@Override public long usedBytes() { return 0; }
+    record Unmanaged(long mostBytes) implements Heap {
+        @Override
+        public long usedBytes() {
+            return 0;
+        }
 
-@Override public long liveBytes() { return 0; }
+        @Override
+        public long liveBytes() {
+            return 0;
+        }
 
-@Override public void collect() {}
-}
+        @Override
+        public void collect() {}
+    }
 
-/// The old generation. Long-lived objects move there, and it is measured after each full collection.
+    /// The old generation. Long-lived objects move there, and it is measured after each full collection.
     ///
     /// @param pool empty when the collector does not report one; the heap then seems to be empty
     record OldGeneration(Optional<MemoryPoolMXBean> pool) implements Heap {

@@ -1,8 +1,5 @@
 package io.muster.keyspace.server.raft;
 
-import io.muster.keyspace.server.peer.FrameFilter;
-import io.muster.keyspace.server.peer.SocketLinks;
-
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.Disk;
 import io.muster.keyspace.server.log.FileDisk;
@@ -10,7 +7,9 @@ import io.muster.keyspace.server.log.Halt;
 import io.muster.keyspace.server.log.MemberFiles;
 import io.muster.keyspace.server.log.SegmentSizes;
 import io.muster.keyspace.server.loop.Scheduler;
+import io.muster.keyspace.server.peer.FrameFilter;
 import io.muster.keyspace.server.peer.PeerNetwork;
+import io.muster.keyspace.server.peer.SocketLinks;
 import io.muster.keyspace.server.raft.engine.EngineSizes;
 
 /// The machine that a member runs on, which tests and simulations replace.
@@ -34,8 +33,8 @@ public record Machine(
         Halt halt) {
     private static final int EMBEDDED_LOG_BYTES = 8 << 20;
 
-/// A process that belongs to the member.
-public static final Machine REAL = new Machine(
+    /// A process that belongs to the member.
+    public static final Machine REAL = new Machine(
             Scheduler.SYSTEM,
             DataDir::open,
             new FileDisk(),
@@ -47,13 +46,20 @@ public static final Machine REAL = new Machine(
             Halt.process());
 
     /// Another program's process. The member neither manages its heap nor ends it, and keeps little log in memory.
-public static Machine embedded(FrameFilter filter, Halt halt) {
-return new Machine(REAL.scheduler, REAL.files, REAL.disk, REAL.v3Disk, new SegmentSizes(REAL.segments.first(), EMBEDDED_LOG_BYTES),
-new EngineSizes(REAL.sizes.snapshotBytes(), EMBEDDED_LOG_BYTES, REAL.sizes.partBytes()), new Heap.Unmanaged(REAL.heap.mostBytes()),
-(settings, receiver, meters) -> new SocketLinks(settings, filter, receiver, meters), halt);
-}
+    public static Machine embedded(FrameFilter filter, Halt halt) {
+        return new Machine(
+                REAL.scheduler,
+                REAL.files,
+                REAL.disk,
+                REAL.v3Disk,
+                new SegmentSizes(REAL.segments.first(), EMBEDDED_LOG_BYTES),
+                new EngineSizes(REAL.sizes.snapshotBytes(), EMBEDDED_LOG_BYTES, REAL.sizes.partBytes()),
+                new Heap.Unmanaged(REAL.heap.mostBytes()),
+                (settings, receiver, meters) -> new SocketLinks(settings, filter, receiver, meters),
+                halt);
+    }
 
-/// This process's machine, with a sentence added to the last line of a halt.
+    /// This process's machine, with a sentence added to the last line of a halt.
     public static Machine advising(String advice) {
         return new Machine(
                 REAL.scheduler,

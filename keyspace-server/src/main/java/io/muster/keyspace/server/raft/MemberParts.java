@@ -177,7 +177,10 @@ final class MemberParts {
         while (!scheduler.await(started, election)) {
             reportRecovery();
         }
-        if (started.isCompletedExceptionally()) { v3.close(); engine.close(); links.close();
+        if (started.isCompletedExceptionally()) {
+            v3.close();
+            engine.close();
+            links.close();
         }
         started.join();
         engine.execute(v3::started);

@@ -30,7 +30,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final EngineTransport transport;
     private final GrantedVote vote;
     private final EngineHalt halt;
-private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
     private final EngineSettings settings;
     private final Scheduler scheduler;
     private final EngineThread thread;
@@ -135,7 +135,7 @@ private final CompletableFuture<Void> started = new CompletableFuture<>();
                     store.lookForRoom();
                 },
                 settings.heartbeat());
-        
+
         // One task, because another member can make this one a candidate at any moment, and those apply nothing.
         thread.submit(this::recover);
         thread.loop().start();
@@ -146,7 +146,8 @@ private final CompletableFuture<Void> started = new CompletableFuture<>();
         try {
             watchdog.excuse(() -> restore.recover(machine));
         } catch (RuntimeException | Error fault) {
-            startedWith(fault); return;
+            startedWith(fault);
+            return;
         }
         thread.withoutQueueing(() -> {
             var _ = node.node()
@@ -394,6 +395,6 @@ private final CompletableFuture<Void> started = new CompletableFuture<>();
     public void halt(Throwable fault) {
         thread.loop().stopNow();
         halt.once(fault);
-started.completeExceptionally(fault);
+        started.completeExceptionally(fault);
     }
 }

@@ -1,27 +1,30 @@
-package io.muster.etcdctl;
+package io.muster.embedded;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.store.LocalKeyspace;
 import io.muster.keyspace.wire.MembersJson;
+import io.muster.keyspace.wire.V2Request;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 
-/// A server for one test: the JDK's HTTP server in front of a keyspace in this process, with a stopped clock.
-public final class TestMember implements AutoCloseable {
+/// A proxy that records a client's requests, and replaces or loses responses. Requests for keys go to an embedded
+/// member. The member list names the proxy, so that clients do not bypass it.
+public final class FaultProxy implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final List<String> requests = new CopyOnWriteArrayList<>();
@@ -31,12 +34,17 @@ public final class TestMember implements AutoCloseable {
     private final Map<String, Runnable> dropped = new ConcurrentHashMap<>();
     private final Map<String, AtomicInteger> failing = new ConcurrentHashMap<>();
 
-    final ManualClock clock = new ManualClock(Instant.parse("2030-01-01T00:00:00.5Z"));
-    final KeysOverHttp keys = new KeysOverHttp(new LocalKeyspace(clock));
+    private volatile Consumer<String> afterRead = _ -> {};
+
+    /// The member behind the proxy.
+    public final MemberKeys keys = new MemberKeys();
+
+    /// One permit for each watch that has begun.
+    public final Semaphore watches = new Semaphore(0);
 
     private record Answered(int status, String body, Map<String, String> headers) {}
 
-    private TestMember(HttpServer server) {
+    private FaultProxy(HttpServer server) {
         this.server = server;
         server.setExecutor(threads);
         server.createContext("/", this::handle);
@@ -44,7 +52,7 @@ public final class TestMember implements AutoCloseable {
     }
 
     /// Starts one on a free port.
-    public static TestMember start() {
+    public static FaultProxy start() {
         try {
             return at(HttpServer.create());
         } catch (IOException e) {
@@ -53,12 +61,12 @@ public final class TestMember implements AutoCloseable {
     }
 
     /// A member on another kind of server, such as HTTPS.
-    static TestMember at(HttpServer server) throws IOException {
+    public static FaultProxy at(HttpServer server) throws IOException {
         server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        return new TestMember(server);
+        return new FaultProxy(server);
     }
 
-    int port() {
+    public int port() {
         return server.getAddress().getPort();
     }
 
@@ -78,24 +86,29 @@ public final class TestMember implements AutoCloseable {
     /// Applies the next request that starts like this and then responds with 503, as if its response were lost.
     ///
     /// @param meanwhile runs before the response
-    void loseResponse(String start, Runnable meanwhile) {
+    public void loseResponse(String start, Runnable meanwhile) {
         lost.put(start, meanwhile);
     }
 
     /// Responds with 503 to the next requests that start like this, without applying them.
-    void fail(String start, int times) {
+    public void fail(String start, int times) {
         failing.put(start, new AtomicInteger(times));
     }
 
     /// The same for one request.
     ///
     /// @param meanwhile runs before the response
-    void fail(String start, Runnable meanwhile) {
+    public void fail(String start, Runnable meanwhile) {
         dropped.put(start, meanwhile);
     }
 
+    /// Runs an action with the path of each read of a key, before its response.
+    public void afterRead(Consumer<String> action) {
+        afterRead = action;
+    }
+
     /// Lets the keyspace respond to a request again.
-    void restore(String methodAndPath) {
+    public void restore(String methodAndPath) {
         canned.remove(methodAndPath);
     }
 
@@ -108,6 +121,7 @@ public final class TestMember implements AutoCloseable {
     public void close() {
         server.stop(0);
         threads.shutdownNow();
+        keys.close();
     }
 
     private void handle(HttpExchange exchange) throws IOException {
@@ -124,7 +138,7 @@ public final class TestMember implements AutoCloseable {
             answered.headers().forEach(exchange.getResponseHeaders()::set);
             reply(exchange, answered.status(), answered.body().getBytes(StandardCharsets.UTF_8));
         } else if (exchange.getRequestURI().getPath().startsWith("/v2/keys")) {
-            keys.handle(exchange, body);
+            relay(exchange, body);
         } else {
             switch (methodAndPath) {
                 case "GET /v2/members" -> reply(exchange, 200, MembersJson.write(List.of(self())));
@@ -135,13 +149,36 @@ public final class TestMember implements AutoCloseable {
         }
     }
 
-    private boolean disturb(HttpExchange exchange, String request, String body) {
+    private void relay(HttpExchange exchange, String body) throws IOException {
+        HttpResponse<InputStream> response = forward(exchange, body);
+        if (String.valueOf(exchange.getRequestURI().getQuery()).contains("wait=true")) {
+            watches.release();
+        }
+        response.headers().firstValue("X-Etcd-Index").ifPresent(index -> exchange.getResponseHeaders()
+                .set("X-Etcd-Index", index));
+        try (InputStream content = response.body()) {
+            byte[] bytes = content.readAllBytes();
+            if (exchange.getRequestMethod().equals("GET")) {
+                afterRead.accept(exchange.getRequestURI().getPath());
+            }
+            reply(exchange, response.statusCode(), bytes);
+        }
+    }
+
+    private HttpResponse<InputStream> forward(HttpExchange exchange, String body) {
+        return keys.send(
+                new V2Request(
+                        exchange.getRequestMethod(), exchange.getRequestURI().toString(), body),
+                HttpResponse.BodyHandlers.ofInputStream());
+    }
+
+    private boolean disturb(HttpExchange exchange, String request, String body) throws IOException {
         for (Map<String, Runnable> rules : List.of(lost, dropped)) {
             for (String start : List.copyOf(rules.keySet())) {
                 Runnable meanwhile = request.startsWith(start) ? rules.remove(start) : null;
                 if (meanwhile != null) {
                     if (rules == lost) {
-                        keys.write(exchange, body);
+                        forward(exchange, body).body().close();
                     }
                     meanwhile.run();
                     return true;
@@ -163,7 +200,7 @@ public final class TestMember implements AutoCloseable {
                 + (credentials == null ? "" : " as " + credentials);
     }
 
-    static void reply(HttpExchange exchange, int status, byte[] body) throws IOException {
+    private static void reply(HttpExchange exchange, int status, byte[] body) throws IOException {
         try (exchange) {
             exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);

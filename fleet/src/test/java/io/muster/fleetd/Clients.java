@@ -1,0 +1,22 @@
+package io.muster.fleetd;
+
+import io.muster.embedded.MusterCluster;
+import io.muster.fleetd.store.KeyspaceClient;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// fleetd's etcd client, with the settings of the tests.
+public final class Clients {
+    private Clients() {}
+
+    public static KeyspaceClient of(URI member) {
+        return new KeyspaceClient(List.of(member), Duration.ofSeconds(5), Optional.empty(), HttpClient.newHttpClient());
+    }
+
+    static KeyspaceClient of(MusterCluster cluster) {
+        return of(cluster.clientUrls().getFirst());
+    }
+}
