@@ -40,6 +40,9 @@ public final class StopSignal {
             boolean closed = serving.join(CLOSING_MAX);
             if (!closed) {
                 System.err.println("not everything closed within " + CLOSING_MAX.toSeconds() + " s");
+                for (StackTraceElement frame : serving.getStackTrace()) {
+                    System.err.println("\tat " + frame);
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
