@@ -821,6 +821,7 @@
         <test-classes.directory>${project.build.directory}/quick/test-classes</test-classes.directory>
         <skipTestCompile>true</skipTestCompile>
         <skipTests>true</skipTests>
+        <skipITs>true</skipITs>
       </properties>
     </profile>
 

@@ -129,6 +129,9 @@
                         <exclude>module-info.class</exclude>
                         <exclude>META-INF/MANIFEST.MF</exclude>
                         <exclude>META-INF/INDEX.LIST</exclude>
+                        <exclude>META-INF/*.SF</exclude>
+                        <exclude>META-INF/*.RSA</exclude>
+                        <exclude>**/package-info.class</exclude>
                         <exclude>META-INF/*.kotlin_module</exclude>
                         <exclude>META-INF/*.properties</exclude>
                         <exclude>META-INF/native-image/**</exclude>
@@ -156,6 +159,16 @@
                     </transformer>
                   </transformers>
                   <relocations>
+                    <!-- Javalin prints a banner at each start unless it finds this class or a logging backend. -->
+                    <relocation>
+                      <pattern>org.slf4j.impl.StaticLoggerBinder</pattern>
+                      <shadedPattern>org.slf4j.Logger</shadedPattern>
+                    </relocation>
+                    <!-- Jetty sets this system property; the value from the host's own Jetty must stay. -->
+                    <relocation>
+                      <pattern>jetty.git.hash</pattern>
+                      <shadedPattern>io.muster.shaded.jetty.git.hash</shadedPattern>
+                    </relocation>
                     <relocation>
                       <pattern>io.muster.</pattern>
                       <shadedPattern>io.muster.shaded.</shadedPattern>

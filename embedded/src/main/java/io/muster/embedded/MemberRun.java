@@ -71,6 +71,9 @@ final class MemberRun {
             throw new MusterException(config.dataDir() + " belongs to a proxy; choose another directory");
         } catch (StartFailure | InterruptedException e) {
             throw new CompletionException(e);
+        } finally {
+            // Jetty sets it when it is loaded. The library's jar gives it a private name.
+            System.clearProperty("jetty.git.hash");
         }
     }
 }

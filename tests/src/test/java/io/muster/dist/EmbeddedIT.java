@@ -1,6 +1,7 @@
 package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -67,6 +68,7 @@ class EmbeddedIT {
                         EmbeddedHost.class.getName()),
                 Duration.ofMinutes(15));
         assertEquals(0, host.exitCode(), host::toString);
+        assertFalse(host.errors().contains("Javalin"), host::errors);
     }
 
     @Test
