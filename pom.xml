@@ -767,7 +767,7 @@
           </includes>
           <groups>${unit.tags}</groups>
           <forkCount>${unit.forks}</forkCount>
-          <argLine>${unit.jit}</argLine>
+          <argLine>-XX:+UseSerialGC ${unit.jit}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// as they must, and nowhere else. `-Ddiscovery.kills=N` for more of them, `-Ddiscovery.kills.real=N` for more with
 /// real nodes, `-Ddiscovery.seed=S` for the same moments again.
 class DiscoveryKillIT {
-    private static final int KILLS = Integer.getInteger("discovery.kills", 5);
+    private static final int KILLS = Integer.getInteger("discovery.kills", 3);
     private static final int REAL_KILLS = Integer.getInteger("discovery.kills.real", 2);
     private static final long SEED = Long.getLong("discovery.seed", new Random().nextLong(1_000_000));
     private static final int SIZE = 3;

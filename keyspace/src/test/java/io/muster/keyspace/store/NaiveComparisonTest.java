@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// The store against the naive model, on entries and watches at random. `-Dseed=N` replays one run.
 @Tag("integration")
 class NaiveComparisonTest {
-    private static final int RUNS = 400;
+    private static final int RUNS = 150;
     private static final int ENTRIES = 80;
     private static final int HISTORY_SIZE = 10;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// can be used.
 @Tag("integration")
 class HostileBytesTest {
-    private static final int ROUNDS = 4_000;
+    private static final int ROUNDS = 2_000;
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00.5Z");
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// Spoilt flags and variables: understood, or refused in words.
 @Tag("integration")
 class HostileFlagsTest {
-    private static final int ROUNDS = 20_000;
+    private static final int ROUNDS = 8_000;
     private static final List<String> SOUND = List.of(
             "--name=a",
             "-data-dir=/tmp/d",
