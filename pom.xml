@@ -18,6 +18,12 @@
     </license>
   </licenses>
 
+  <developers>
+    <developer>
+      <name>The Muster maintainers</name>
+    </developer>
+  </developers>
+
   <modules>
     <module>common</module>
     <module>keyspace</module>
@@ -772,6 +778,8 @@
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
             <golden.update>${golden.update}</golden.update>
+            <!-- or each response of a mock server waits 40 ms for an ACK -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -29,6 +29,13 @@ public final class MemberKeys {
     private @Nullable MusterCluster cluster;
     private boolean closed;
 
+    // The first start in a JVM takes longer than a client waits for a response.
+    static {
+        MemberKeys first = new MemberKeys();
+        first.set("/warm", "up");
+        first.close();
+    }
+
     public void set(String key, String value) {
         assertEquals(2, submit(new Command.Set(Key.of(key), false, value, null, false)) / 100, key);
     }

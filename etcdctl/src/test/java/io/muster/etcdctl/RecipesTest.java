@@ -34,7 +34,7 @@ class RecipesTest {
         CommandLine locked = etcdctl("lock", "job", "sh", "-c", say("$ETCD_LOCK_KEY $ETCD_LOCK_INDEX") + "; exit 7");
 
         assertEquals(new CommandLine(7, "", ""), locked);
-        assertEquals(List.of("/locks/job/00000000000000000001 1"), told());
+        assertEquals(List.of("/locks/job/00000000000000000002 2"), told());
         assertEquals("", etcdctl("ls", "/locks/job").out());
     }
 
@@ -77,7 +77,7 @@ class RecipesTest {
     @Test
     @Tag("integration")
     void aLockSurvivesAFailedRenewal() throws Exception {
-        String renewal = "PUT /v2/keys/locks/job/00000000000000000001";
+        String renewal = "PUT /v2/keys/locks/job/00000000000000000002";
         member.answer(renewal, 503, "unavailable");
         // The holder gives up 10 s after its last renewal.
         CompletableFuture<CommandLine> locked = inBackground("lock", "--ttl", "15", "job", "sleep", "11");
@@ -207,7 +207,7 @@ class RecipesTest {
         member.fail("GET /v2/members", 1);
         member.loseResponse("POST /v2/keys/locks/job", () -> {});
         member.fail("GET /v2/keys/locks/job", 1);
-        member.fail("DELETE /v2/keys/locks/job/00000000000000000002", 1);
+        member.fail("DELETE /v2/keys/locks/job/00000000000000000003", 1);
 
         assertEquals(
                 7,
@@ -236,14 +236,14 @@ class RecipesTest {
         assertEquals(
                 List.of(),
                 member.requests().stream().filter(r -> r.startsWith("DELETE")).toList());
-        assertEquals(4, etcdctl("mk", "/queues/jobs/00000000000000000001", "x").exitCode());
+        assertEquals(4, etcdctl("mk", "/queues/jobs/00000000000000000002", "x").exitCode());
         assertEquals("x\n", etcdctl("queue", "pop", "-n", "jobs").out());
     }
 
     @Test
     void onlyOneWorkerSucceedsAfterALostResponse() {
         etcdctl("queue", "push", "jobs", "x");
-        String name = "00000000000000000001";
+        String name = "00000000000000000002";
         CompletableFuture<Integer> other = new CompletableFuture<>();
         // The removal fails, the claim expires, and another worker takes the item.
         member.fail("DELETE /v2/keys/queues/jobs/0", () -> {
