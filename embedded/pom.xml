@@ -14,12 +14,6 @@
   <name>Muster embedded</name>
   <description>An etcd-compatible cluster inside a Java program or test, with a JUnit Jupiter extension.</description>
 
-  <developers>
-    <developer>
-      <name>The Muster maintainers</name>
-    </developer>
-  </developers>
-
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
@@ -97,6 +91,25 @@
                 <goals>
                   <goal>jar</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>2.7.1</version>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <includeOptional>false</includeOptional>
+                  <excludedGroups>io\.muster|org\.rocksdb|org\.slf4j</excludedGroups>
+                </configuration>
               </execution>
             </executions>
           </plugin>

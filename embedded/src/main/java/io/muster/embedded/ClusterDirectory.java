@@ -7,7 +7,6 @@ import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -35,10 +34,7 @@ final class ClusterDirectory implements AutoCloseable {
 
     /// @param persistent null for a temporary directory
     ClusterDirectory(@Nullable Path persistent) throws IOException {
-        if (!FileSystems.getDefault().supportedFileAttributeViews().contains("posix")) {
-            throw new MusterException("Muster needs POSIX file permissions, which " + System.getProperty("os.name")
-                    + " lacks; use Linux, for example in WSL");
-        }
+
         if (persistent != null) {
             Directories.checkWritable(persistent);
         }
@@ -66,7 +62,7 @@ final class ClusterDirectory implements AutoCloseable {
         }
         if (!found.isEmpty() && !found.equals(names)) {
             throw new MusterException(root + " contains " + found + ", but members(" + members + ") needs " + names
-                    + "; set the original number of members, or choose another directory");
+                    + "; restore missing members, set the original number, or choose another directory");
         }
         created = found.isEmpty();
         for (String name : names) {

@@ -21,6 +21,8 @@ final class MemberRun {
     private final String name;
     private final CompletableFuture<String> halted = new CompletableFuture<>();
     private final CompletableFuture<KeyspaceServer> server = new CompletableFuture<>();
+    private boolean stopRequested;
+    private boolean stoppedItself;
 
     /// Returns when the member listens.
     ///
@@ -57,7 +59,14 @@ final class MemberRun {
                         .join();
     }
 
+    /// Whether it has left the cluster; known after [#stop].
+    boolean wasRemoved() {
+        return stoppedItself || view().wasRemoved(view().id());
+    }
+
     void stop() {
+        stoppedItself |= !stopRequested && !halted.isDone() && server.join().isStopped();
+        stopRequested = true;
         Waits.uninterrupted("stop member " + name, server.join()::close);
     }
 

@@ -69,8 +69,7 @@ public final class MusterCluster implements AutoCloseable {
     /// Waits for a leader that a quorum confirms.
     ///
     /// @return a member that is neither stopped nor cut off
-    /// @throws MusterException after the [timeout][Builder#timeout(Duration)], or for a
-    /// [fault][MusterMember#fault()]
+    /// @throws MusterException after the timeout, or for a [fault][MusterMember#fault()]
     /// @throws IllegalStateException if the cluster is closed
     public MusterMember leader() {
         return await(() -> members.stream()
@@ -80,8 +79,7 @@ public final class MusterCluster implements AutoCloseable {
 
     /// Waits until there is a leader, and each member that is neither stopped nor isolated has caught up with it.
     ///
-    /// @throws MusterException after the [timeout][Builder#timeout(Duration)], or for a
-    /// [fault][MusterMember#fault()]
+    /// @throws MusterException after the timeout, or for a [fault][MusterMember#fault()]
     /// @throws IllegalStateException if the cluster is closed
     public void awaitReady() {
         var _ = await(() -> Optional.of(
@@ -91,8 +89,7 @@ public final class MusterCluster implements AutoCloseable {
 
     /// Stops all members, and deletes a temporary directory. Further calls have no effect.
     ///
-    /// @throws MusterException afterwards, if a member had a [fault][MusterMember#fault()] that was not reported
-    /// yet
+    /// @throws MusterException afterwards, for an unreported [fault][MusterMember#fault()]
     @Override
     public void close() {
         close(/* startFailed= */ false);
@@ -197,7 +194,7 @@ public final class MusterCluster implements AutoCloseable {
         ///
         /// @param flags each in the form `--name=value` or `--name`
         /// @return this builder
-        /// @throws IllegalArgumentException for a flag that sets the name, the data directory or the peers
+        /// @throws IllegalArgumentException for a flag that the builder sets itself
         public Builder flags(String... flags) {
             this.flags = this.flags.and(ServerFlags.parse(flags));
             return this;
@@ -229,13 +226,13 @@ public final class MusterCluster implements AutoCloseable {
         ///
         /// @return the cluster, which the caller must close
         /// @throws IllegalArgumentException for an unknown flag or an invalid value
-        /// @throws MusterException if a member cannot start, for example because its port or directory is in
-        /// use
+        /// @throws MusterException if a member cannot start, such as on a port that is in use
         public MusterCluster start() {
             if (memberFlags.lowerKey(0) != null || memberFlags.ceilingKey(count) != null) {
                 throw new IllegalArgumentException(
                         "memberFlags() got the indexes " + memberFlags.keySet() + "; use 0 to " + (count - 1));
             }
+            HostCheck.verify();
             try {
                 MusterCluster cluster = new MusterCluster(new ClusterDirectory(directory), timeout);
                 try {

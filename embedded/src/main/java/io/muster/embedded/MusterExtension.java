@@ -76,20 +76,30 @@ public final class MusterExtension
     // A store also finds the cluster of an enclosing context, but removes only its own.
     private MusterCluster open(ExtensionContext context) {
         ExtensionContext.Store store = context.getStore(NAMESPACE);
-        MusterCluster cluster = store.get(this, MusterCluster.class);
-        if (cluster == null) {
-            cluster = builder.start();
-            store.put(this, cluster);
+
+        if (store.get(this) instanceof Stored(MusterCluster existing)) {
+            return existing;
         }
+        MusterCluster cluster = builder.start();
+        store.put(this, new Stored(cluster));
         return cluster;
     }
 
     private void release(ExtensionContext context) {
         ExtensionContext.Store store = context.getStore(NAMESPACE);
-        if (store.remove(this) instanceof MusterCluster own) {
+        if (store.remove(this) instanceof Stored own) {
             own.close();
-        } else if (store.get(this) instanceof MusterCluster shared) {
+        } else if (store.get(this) instanceof Stored(MusterCluster shared)) {
             shared.members().forEach(MusterMember::reportFault);
+        }
+    }
+
+    /// Lets JUnit close a cluster whose context gets no callback. Before 5.13, it ignores `AutoCloseable`.
+    @SuppressWarnings("deprecation")
+    private record Stored(MusterCluster cluster) implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+        @Override
+        public void close() {
+            cluster.close();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.muster.embedded;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -58,6 +59,12 @@ public final class MusterMember {
             throw new IllegalStateException("the cluster of " + name() + " is closed; start a new one");
         }
         stop();
+        if (run.wasRemoved()) {
+            throw new MusterException(name() + " was removed from the cluster; use the other members");
+        }
+        if (!Files.exists(dataDirectory().resolve("member/identity"))) {
+            throw new MusterException(dataDirectory() + " has lost its data; restore it, or start a new cluster");
+        }
         run = new MemberRun(config, () -> !isolated);
         faultReported = false;
     }

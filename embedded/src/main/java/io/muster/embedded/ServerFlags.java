@@ -18,8 +18,8 @@ record ServerFlags(Map<String, String> values) {
 
     private static final Pattern FLAG = Pattern.compile("--?([a-z][a-z0-9-]*)(?:=(.*))?", Pattern.DOTALL);
     private static final Pattern RESERVED =
-            Pattern.compile("name|data-dir|config|config-file|listen-peer-urls|initial-advertise-peer-urls"
-                    + "|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster");
+            Pattern.compile("name|(data|wal)-dir|config|config-file|listen-peer-urls|initial-advertise-peer-urls"
+                    + "|advertise-client-urls|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster");
     private static final Pattern NEEDS_TLS = Pattern.compile(
             "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
 
@@ -33,7 +33,7 @@ record ServerFlags(Map<String, String> values) {
             if (RESERVED.matcher(parts.group(1)).matches()) {
                 throw new IllegalArgumentException(
                         "'" + flag
-                                + "' conflicts with how the builder forms the cluster; remove it, and use members() and directory()");
+                                + "' conflicts with how the builder forms the cluster; use members(), directory() or --listen-client-urls instead");
             }
             values.put(parts.group(1), Objects.requireNonNullElse(parts.group(2), "true"));
         }
@@ -61,10 +61,12 @@ record ServerFlags(Map<String, String> values) {
     /// The complete configuration. The environment's `ETCD_*` variables are meant for other servers.
     ServerConfig config(Seat seat, List<Seat> all) {
         values.keySet().forEach(this::requireTlsFor);
+        checkClientUrls("listen-client-urls");
+        checkClientUrls("listen-client-http-urls");
         Map<String, String> line = new LinkedHashMap<>(values);
         line.put("name", seat.name());
         line.put("data-dir", seat.dataDir().toString());
-        line.putIfAbsent(
+        line.put(
                 "advertise-client-urls",
                 line.computeIfAbsent(
                         "listen-client-urls", _ -> url(scheme(""), seat.ports().clientPort())));
@@ -89,6 +91,23 @@ record ServerFlags(Map<String, String> values) {
         if (NEEDS_TLS.matcher(name).matches() && isSet(name) && !hasTls(side)) {
             throw new IllegalArgumentException(
                     "--" + name + " has no effect without TLS; set --" + side + "cert-file and --" + side + "key-file");
+        }
+    }
+
+    private void checkClientUrls(String name) {
+        String urls = values.get(name);
+        if (urls == null) {
+            return;
+        }
+        for (String url : urls.split(",", -1)) {
+            if (url.strip().matches("|.*:[+-]?0+/?")) {
+                throw new IllegalArgumentException(
+                        "'--" + name + "=" + urls + "' needs a fixed port; remove the flag to get a free one");
+            }
+            if (hasTls("") && !url.strip().matches("(https|unixs)://.*")) {
+                throw new IllegalArgumentException(
+                        "'--" + name + "=" + urls + "' would serve clients without TLS; use https URLs");
+            }
         }
     }
 

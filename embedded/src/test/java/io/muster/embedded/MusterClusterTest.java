@@ -100,6 +100,8 @@ class MusterClusterTest {
         "--election-timeout=soon, soon",
         "--data-dir=x, directory()",
         "5, not a flag",
+        "--listen-client-urls=http://127.0.0.1:0, fixed port",
+        "--advertise-client-urls=http://127.0.0.1:1, --listen-client-urls",
         "--client-cert-auth, without TLS",
         "--version, start no server"
     })
@@ -146,6 +148,25 @@ class MusterClusterTest {
             Eventually.await(
                     "its port to close", () -> Ports.isFree(victim.clientUrl().getPort()));
             Requests.put(cluster.leader(), "after");
+        }
+    }
+
+    @Test
+    void tlsRejectsAPlainUrl() {
+        assertFails(
+                IllegalArgumentException.class,
+                "without TLS",
+                MusterCluster.builder().tls().flags("--listen-client-urls=http://127.0.0.1:" + Ports.free())::start);
+    }
+
+    @Test
+    void aMemberWithoutItsDataDoesNotRestart() throws IOException {
+        try (MusterCluster cluster =
+                MusterCluster.builder().directory(directory).start()) {
+            MusterMember member = cluster.leader();
+            member.stop();
+            Files.move(member.dataDirectory(), directory.resolve("moved"));
+            assertFails(MusterException.class, "has lost its data", member::restart);
         }
     }
 
