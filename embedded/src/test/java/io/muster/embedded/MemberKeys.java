@@ -42,8 +42,11 @@ public final class MemberKeys {
 
     /// Returns the HTTP status.
     public int submit(KeyCommand command) {
-        return send(V2Request.of(command), HttpResponse.BodyHandlers.discarding())
-                .statusCode();
+        return submit(V2Request.of(command));
+    }
+
+    public int submit(V2Request request) {
+        return send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
     /// All keys that are not hidden.

@@ -9,6 +9,7 @@ import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.wire.Utf8;
+import io.muster.keyspace.wire.V2Request;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -115,9 +116,11 @@ class ExportRoundTripTest {
     @ParameterizedTest
     @ValueSource(strings = {"json", "yaml"})
     void largeValuesLongKeysAndDeepTreesAreRestored(String format) throws Exception {
-        put(APP.child("large"), false, "é".repeat(3_200_000), 0);
-        put(APP.child("k".repeat(60_000)), false, "long", 0);
-        put(APP.child("d/".repeat(999)), false, "deep", 500);
+        // Percent-encoded, this value would exceed the request limit.
+        assertEquals(
+                201, from.keys.submit(new V2Request("PUT", "/v2/keys/app/large", "value=" + "é".repeat(3_200_000))));
+        assertEquals(201, put(APP.child("k".repeat(60_000)), false, "long", 0));
+        assertEquals(201, put(APP.child("d/".repeat(999)), false, "deep", 500));
 
         // The launcher's stack size.
         FutureTask<Boolean> check = new FutureTask<>(() -> assertRestored(format), true);
@@ -202,8 +205,9 @@ class ExportRoundTripTest {
         return text.toString();
     }
 
-    private void put(Key key, boolean dir, String value, int ttl) {
-        from.keys.submit(new Command.Set(key, dir, value, ttl == 0 ? null : Duration.ofSeconds(ttl * TTL_UNIT), false));
+    private int put(Key key, boolean dir, String value, int ttl) {
+        return from.keys.submit(
+                new Command.Set(key, dir, value, ttl == 0 ? null : Duration.ofSeconds(ttl * TTL_UNIT), false));
     }
 
     private static Map<String, String> content(FaultProxy member) {
