@@ -13,6 +13,11 @@
   <artifactId>keyspace-server</artifactId>
   <description>One Raft member and its v2 and v3 APIs.</description>
 
+  <properties>
+    <!-- the simulations need the optimizing compiler -->
+    <unit.jit>-XX:TieredStopAtLevel=4</unit.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
