@@ -34,9 +34,6 @@ final class RocksSettings implements AutoCloseable {
     private final ColumnFamilyOptions scanned = tableOptions(cache, null);
     private final ColumnFamilyOptions lookedUp = tableOptions(cache, filter);
     private final ColumnFamilyOptions values = tableOptions(cache, filter)
-            .setTargetFileSizeBase(32 * MIB)
-            .setMaxBytesForLevelBase(128 * MIB)
-            .setMaxBytesForLevelMultiplier(10)
             .setEnableBlobFiles(true)
             .setMinBlobSize(MIN_BLOB_BYTES)
             .setBlobFileSize(64 * MIB)
@@ -108,11 +105,10 @@ final class RocksSettings implements AutoCloseable {
                     .setMemtablePrefixBloomSizeRatio(filter == null ? 0 : 0.004)
                     .setMemtableWholeKeyFiltering(filter != null)
                     .setArenaBlockSize(MIB / 16)
-                    .setTargetFileSizeBase(8 * MIB)
-                    // A flush has few keys, and each merge of level 0 rewrites all of the next level: keep that small.
+                    .setTargetFileSizeBase(32 * MIB)
+                    // A flush has few keys, and each merge of level 0 rewrites all of the next level.
                     .setLevel0FileNumCompactionTrigger(8)
-                    .setMaxBytesForLevelBase(8 * MIB)
-                    .setMaxBytesForLevelMultiplier(5)
+                    .setMaxBytesForLevelBase(128 * MIB)
                     // a compaction needs this much free space
                     .setMaxCompactionBytes(512 * MIB)
                     .setLevel0SlowdownWritesTrigger(40)
