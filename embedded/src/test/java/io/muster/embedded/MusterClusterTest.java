@@ -12,14 +12,23 @@ import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +157,58 @@ class MusterClusterTest {
             Eventually.await(
                     "its port to close", () -> Ports.isFree(victim.clientUrl().getPort()));
             Requests.put(cluster.leader(), "after");
+        }
+    }
+
+    @Test
+    void stoppingClosesConnectionsThatAreBeingAccepted() throws Exception {
+        AtomicBoolean done = new AtomicBoolean();
+        List<Future<?>> clients = new ArrayList<>();
+        try (ExecutorService threads = Executors.newCachedThreadPool();
+                MusterCluster cluster = MusterCluster.builder().start()) {
+            MusterMember member = cluster.leader();
+            try {
+                for (int i = 0; i < 8; i++) {
+                    clients.add(threads.submit(() -> {
+                        while (!done.get()) {
+                            requestVersion(member.clientUrl());
+                        }
+                        return null;
+                    }));
+                }
+                for (int i = 0; i < 20; i++) {
+                    member.restart();
+                    cluster.awaitReady();
+                }
+            } finally {
+                done.set(true);
+            }
+        }
+        for (Future<?> client : clients) {
+            client.get();
+        }
+    }
+
+    /// Fails only if the connection is neither answered nor closed.
+    private static void requestVersion(URI url) throws IOException, InterruptedException {
+        try (Socket socket = new Socket(url.getHost(), url.getPort())) {
+            socket.setSoTimeout(30_000);
+            socket.getOutputStream().write("GET /version HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            socket.getInputStream().readAllBytes();
+        } catch (SocketException _) {
+            Thread.sleep(5);
+        }
+    }
+
+    @Test
+    void hidesTheArguments() throws IOException {
+        try (MusterCluster cluster = MusterCluster.builder().start();
+                InputStream vars = cluster.leader()
+                        .clientUrl()
+                        .resolve("/debug/vars")
+                        .toURL()
+                        .openStream()) {
+            assertTrue(new String(vars.readAllBytes(), StandardCharsets.UTF_8).contains("\"cmdline\":[\"etcd\"]"));
         }
     }
 

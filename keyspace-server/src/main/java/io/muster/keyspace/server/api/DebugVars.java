@@ -29,6 +29,10 @@ final class DebugVars {
         String main = System.getProperty("sun.java.command", "").split(" ", 2)[0];
         List<String> words = new ArrayList<>();
         words.add(System.getProperty("muster.program", "etcd"));
+        if (!main.startsWith("io.muster.")) {
+            // The arguments of a program that embeds Muster are not for its clients.
+            return words;
+        }
         try {
             // each word ends with a zero byte, including the last one
             List<String> all = List.of(Files.readString(COMMAND_LINE).split("\0", -1));

@@ -7,6 +7,8 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
@@ -16,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// socket and has other end points, so the limits of a port would not apply to it.
 public class ChannelConnector extends ServerConnector {
     private final HttpServerSetup.SocketSource source;
+    private final Semaphore accepting = new Semaphore(1, true);
     private volatile @Nullable ServerSocketChannel channel;
     private volatile boolean unix;
 
@@ -55,12 +58,17 @@ public class ChannelConnector extends ServerConnector {
 
     @Override
     public void accept(int acceptor) throws IOException {
-        if (unix) {
-            SocketChannel accepted = openAcceptChannel().accept();
-            accepted.configureBlocking(false);
-            getSelectorManager().accept(accepted);
-        } else {
-            super.accept(acceptor);
+        accepting.acquireUninterruptibly();
+        try {
+            if (unix) {
+                SocketChannel accepted = openAcceptChannel().accept();
+                accepted.configureBlocking(false);
+                getSelectorManager().accept(accepted);
+            } else {
+                super.accept(acceptor);
+            }
+        } finally {
+            accepting.release();
         }
     }
 
@@ -70,5 +78,17 @@ public class ChannelConnector extends ServerConnector {
             ListenSockets.close(openAcceptChannel());
         }
         super.close();
+        awaitAcceptor();
+    }
+
+    // Jetty interrupts the acceptor next. The JDK would then drop a just accepted socket without closing it.
+    private void awaitAcceptor() {
+        try {
+            if (accepting.tryAcquire(1, TimeUnit.SECONDS)) {
+                accepting.release();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
