@@ -11,6 +11,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.loop.SimulatedProcess;
 import io.muster.keyspace.server.peer.PeerPort;
 import io.muster.keyspace.server.raft.CheckSettings;
+import io.muster.keyspace.server.raft.Heap;
 import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.Member;
 import io.muster.keyspace.server.raft.MemberProbe;
@@ -137,7 +138,7 @@ final class SimulatedMember {
                 data.v3(),
                 MemberData.SEGMENTS,
                 SIZES,
-                new RoomyHeap(),
+                new Heap.Unmanaged(1L << 40),
                 world.network().of(started),
                 line -> halted(started, line));
         try {
