@@ -7,6 +7,8 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompactionOptionsUniversal;
+import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
@@ -33,6 +35,8 @@ final class RocksSettings implements AutoCloseable {
     private final BloomFilter filter = new BloomFilter(10);
     private final ColumnFamilyOptions scanned = tableOptions(cache, null);
     private final ColumnFamilyOptions lookedUp = tableOptions(cache, filter);
+    private final ColumnFamilyOptions latest = tiered(tableOptions(cache, filter));
+    private final ColumnFamilyOptions versions = tiered(tableOptions(cache, null));
     private final ColumnFamilyOptions values = tableOptions(cache, filter)
             .setEnableBlobFiles(true)
             .setMinBlobSize(MIN_BLOB_BYTES)
@@ -75,9 +79,24 @@ final class RocksSettings implements AutoCloseable {
     ColumnFamilyOptions of(Table table) {
         return switch (table) {
             case VALUES -> values;
-            case VERSIONS, REVISIONS -> scanned;
-            case META, LATEST, LEASES, AUTH -> lookedUp;
+            case LATEST -> latest;
+            case VERSIONS -> versions;
+            case REVISIONS -> scanned;
+            case META, LEASES, AUTH -> lookedUp;
         };
+    }
+
+    /// For the large tables in key order, of which every flush overlaps all files. Merging runs of similar size
+    /// rewrites a row far less often than merging into levels. The largest merge needs free space for the whole
+    // table.
+    private static ColumnFamilyOptions tiered(ColumnFamilyOptions table) {
+        try (var merges = new CompactionOptionsUniversal()) {
+            merges.setSizeRatio(20).setMinMergeWidth(3).setMaxSizeAmplificationPercent(50);
+            return table.setCompactionStyle(CompactionStyle.UNIVERSAL)
+                    .setCompactionOptionsUniversal(merges)
+                    // the number of runs, each of which a lookup checks
+                    .setLevel0FileNumCompactionTrigger(6);
+        }
     }
 
     /// @param filter null for a table that is never read by single keys
@@ -123,6 +142,8 @@ final class RocksSettings implements AutoCloseable {
         write.close();
         read.close();
         values.close();
+        versions.close();
+        latest.close();
         lookedUp.close();
         scanned.close();
         database.close();
