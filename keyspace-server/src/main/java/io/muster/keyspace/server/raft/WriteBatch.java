@@ -15,6 +15,7 @@ final class WriteBatch {
     private int bytes;
     private long sentNanos;
     private boolean inFlight;
+    private boolean onlyV3 = true;
 
     WriteBatch(long number, long bornNanos) {
         this.number = number;
@@ -30,6 +31,7 @@ final class WriteBatch {
         commands.add(command);
         futures.add(future);
         bytes += size;
+        onlyV3 &= command instanceof Command.V3;
         return future;
     }
 
@@ -75,6 +77,10 @@ final class WriteBatch {
 
     List<Command> commands() {
         return commands;
+    }
+
+    boolean isOnlyV3() {
+        return onlyV3;
     }
 
     boolean isEmpty() {

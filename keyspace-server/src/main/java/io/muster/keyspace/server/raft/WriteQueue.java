@@ -3,6 +3,7 @@ package io.muster.keyspace.server.raft;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.server.loop.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class WriteQueue {
     private static final int BATCH_BYTES = 64 << 10;
     private static final int BATCHES_IN_FLIGHT = 2;
+    /// In flight or waiting for the v3 store. Further v3 commands would only wait behind them, in many small entries
+    /// with an fsync each, which takes CPU time from a store that is already behind.
+    private static final int UNAPPLIED_V3_BATCHES = 3;
+
     private static final int FULL_BATCHES_IN_FLIGHT = 64;
     private static final long WAITING_BYTES_MAX =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
@@ -51,6 +56,8 @@ final class WriteQueue {
     private long nextNumber;
     private long waitingBytes;
     private int inFlight;
+    private long v3Committed;
+    private long v3Applied;
     private long failed;
     private boolean paused;
     private @Nullable Failure closed;
@@ -99,6 +106,8 @@ final class WriteQueue {
     void applied(long number, List<CommandOutcome> outcomes) {
         WriteBatch batch;
         WriteBatch ready;
+        V3Outcome deferred = !outcomes.isEmpty() && outcomes.getFirst() instanceof V3Outcome v3 ? v3 : null;
+        long position;
         lock.lock();
         try {
             batch = sent.remove(number);
@@ -107,6 +116,7 @@ final class WriteQueue {
             }
             landed(batch);
             waitingBytes -= batch.bytes();
+            position = deferred == null ? 0 : ++v3Committed;
             ready = takeReady();
         } finally {
             lock.unlock();
@@ -114,7 +124,24 @@ final class WriteQueue {
         if (ready != null) {
             courier.send(ready);
         }
+        if (deferred != null) {
+            var _ = deferred.result().thenRun(() -> v3StoreReached(position));
+        }
         batch.complete(outcomes);
+    }
+
+    private void v3StoreReached(long position) {
+        WriteBatch ready;
+        lock.lock();
+        try {
+            v3Applied = Math.max(v3Applied, position);
+            ready = takeReady();
+        } finally {
+            lock.unlock();
+        }
+        if (ready != null) {
+            courier.send(ready);
+        }
     }
 
     /// The log certainly does not contain the batch. It is sent again after a pause.
@@ -260,6 +287,9 @@ final class WriteQueue {
     private @Nullable WriteBatch takeReady() {
         int limit = full.isEmpty() ? BATCHES_IN_FLIGHT : FULL_BATCHES_IN_FLIGHT;
         if (paused || inFlight >= limit || (full.isEmpty() && open.isEmpty()) || !courier.hasLeader()) {
+            return null;
+        }
+        if (full.isEmpty() && open.isOnlyV3() && inFlight + v3Committed - v3Applied >= UNAPPLIED_V3_BATCHES) {
             return null;
         }
         WriteBatch ready = full.poll();

@@ -9,6 +9,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
+import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.server.loop.Scheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +66,28 @@ class WriteQueueTest {
         assertEquals(100 - alone, courier.sizes().getLast());
         answer(alone);
         assertTrue(outcomes.getLast().isDone());
+    }
+
+    @Test
+    void v3CommandsShareABatchWhileTheStoreIsBehind() {
+        List<CompletableFuture<Void>> store = commitUnappliedV3Batches();
+        submitV3();
+        submitV3();
+        assertEquals(List.of(1, 1, 1), courier.sizes());
+
+        store.getFirst().complete(null);
+
+        assertEquals(List.of(1, 1, 1, 2), courier.sizes());
+    }
+
+    @Test
+    void aV2CommandDoesNotWaitForTheV3Store() {
+        commitUnappliedV3Batches();
+        submitV3();
+
+        submitOnly("1");
+
+        assertEquals(List.of(1, 1, 1, 2), courier.sizes());
     }
 
     @Test
@@ -177,5 +200,19 @@ class WriteQueueTest {
     private void answer(int batch) {
         WriteBatch sent = courier.sent.get(batch);
         queue.applied(sent.number(), sent.commands().stream().map(_ -> DONE).toList());
+    }
+
+    private List<CompletableFuture<Void>> commitUnappliedV3Batches() {
+        List<CompletableFuture<Void>> results = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            submitV3();
+            results.add(new CompletableFuture<>());
+            queue.applied(courier.sent.get(i).number(), List.of(new V3Outcome(0, results.get(i))));
+        }
+        return results;
+    }
+
+    private void submitV3() {
+        var _ = queue.submit(new Command.V3(new byte[1]));
     }
 }
