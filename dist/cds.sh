@@ -29,6 +29,7 @@ home=.
 jdk=$(find_jdk)
 rm -rf "$image/cds"
 mkdir "$image/cds"
+cp "$lists/v3-start.list" "$image/cds/"
 
 # The JVM finds opened jars in a map by their numbers in the file system. When enough of these fall together it grows a
 # tree, and an archive tells that such code has run. So it runs each time: the names of these properties share one hash.

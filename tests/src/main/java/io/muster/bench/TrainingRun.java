@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -117,8 +118,14 @@ final class TrainingRun {
             cluster.process(0).stop(LIMIT);
             // Last, so that the recorded member has no v3 data.
             rehearseV3(cluster.clientUrl(1), data);
+            cluster.restart(0, record("v3-start"));
+            cluster.awaitHealthy();
+            rehearseV3(cluster.clientUrl(0), data);
+            cluster.process(0).stop(LIMIT);
             found(server, data.resolve("founder"));
             write(lists.resolve("servers.list"), data.resolve("servers.list"), data.resolve("founder/founder.list"));
+            writeUnarchived(
+                    lists.resolve("v3-start.list"), data.resolve("v3-start.list"), lists.resolve("servers.list"));
             write(lists.resolve("etcdctl.list"), data.resolve("etcdctl.list"));
             write(lists.resolve("etcdctl-v3.list"), data.resolve("etcdctl-v3.list"));
             write(lists.resolve("check.list"), data.resolve("check.list"));
@@ -145,6 +152,19 @@ final class TrainingRun {
             lines.addAll(Files.readAllLines(each));
         }
         Files.write(list, tidy(lines));
+    }
+
+    /// Writes the names of the classes that an archive lacks, in the order of their first use.
+    private static void writeUnarchived(Path list, Path recorded, Path archived) throws IOException {
+        Set<String> known = Set.copyOf(Files.readAllLines(archived));
+        Files.write(
+                list,
+                Files.readAllLines(recorded).stream()
+                        .filter(line -> line.matches("[^ ]+ id: [0-9]+"))
+                        .map(line -> line.substring(0, line.indexOf(' ')))
+                        .filter(name -> !known.contains(name))
+                        .map(name -> name.replace('/', '.'))
+                        .toList());
     }
 
     // A plain name, since the launcher splits options at blanks. All programs run in the data directory.

@@ -15,10 +15,12 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerUrl;
 import io.muster.keyspace.server.crypto.NativeProvider;
 import io.muster.keyspace.server.log.StoppedDir;
+import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.log.TakenOverDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.peer.ListenFailure;
 import io.muster.keyspace.server.peer.PeerPort;
+import io.muster.keyspace.server.process.ClassPreloader;
 import io.muster.keyspace.server.process.EtcdMeterNames;
 import io.muster.keyspace.server.process.LeveledLogs;
 import io.muster.keyspace.server.process.LogOutputs;
@@ -285,6 +287,9 @@ public final class KeyspaceServer implements RunningServer {
         LogOutputs.install(config.logging().outputs());
         if (config.logging().json()) {
             LeveledLogs.writeJson();
+        }
+        if (Storage.hasV3(config.dataDir())) {
+            ClassPreloader.startV3();
         }
         try (RunningServer server = RunningServer.start(config)) {
             SystemdNotice.ready();

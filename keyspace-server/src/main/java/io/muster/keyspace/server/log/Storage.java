@@ -3,6 +3,7 @@ package io.muster.keyspace.server.log;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -183,6 +184,11 @@ public final class Storage implements AutoCloseable {
     /// The directory of the v3 store. It does not exist before v3 is used.
     public Path v3() {
         return files.snap().resolveSibling("v3");
+    }
+
+    /// Whether a data directory has a v3 store. It opens nothing.
+    public static boolean hasV3(Path dataDir) {
+        return Files.exists(MemberDir.find(dataDir, "v3"));
     }
 
     public WriteAheadLog log() {
