@@ -20,6 +20,9 @@ public interface Backend extends TableReader, AutoCloseable {
     /// Returns once all earlier writes are durable. May be called from any thread.
     void flush();
 
+    /// A hint that writes have paused. The backend may start a flush, which shortens the replay after a crash.
+    default void idle() {}
+
     /// Frees the disk space of deleted rows, while reads and writes continue. May be called from any thread.
     void reclaimSpace();
 

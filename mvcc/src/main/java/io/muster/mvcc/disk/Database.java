@@ -37,6 +37,9 @@ final class Database implements Backend {
     }
 
     private static final long VIEW_POLL_NANOS = 20_000_000;
+    private static final long IDLE_FLUSH_BYTES = 2 << 20;
+    /// A failed flush stops all writes, including the deletions that would free space.
+    private static final long IDLE_FLUSH_FREE_BYTES = 256 << 20;
 
     private final Path directory;
     private final RocksDB db;
@@ -124,6 +127,17 @@ final class Database implements Backend {
         guard.run(() -> {
             requireNoBackgroundError();
             db.flush(settings.flush, List.copyOf(families.values()));
+        });
+    }
+
+    @Override
+    public void idle() {
+        guard.run(() -> {
+            if (db.getAggregatedLongProperty("rocksdb.cur-size-active-mem-table") >= IDLE_FLUSH_BYTES
+                    && directory.toFile().getUsableSpace() >= IDLE_FLUSH_FREE_BYTES) {
+                requireNoBackgroundError();
+                db.flush(settings.flushWithoutWaiting, List.copyOf(families.values()));
+            }
         });
     }
 

@@ -108,6 +108,14 @@ final class RocksBackend implements Backend {
     }
 
     @Override
+    public void idle() {
+        Database database = writer();
+        if (database != null) {
+            database.idle();
+        }
+    }
+
+    @Override
     public void reclaimSpace() {
         if (writer() != null || reader != null) {
             writable().reclaimSpace();

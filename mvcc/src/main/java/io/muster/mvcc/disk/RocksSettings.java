@@ -49,6 +49,9 @@ final class RocksSettings implements AutoCloseable {
     final WriteOptions writeWithoutWaiting = new WriteOptions(write).setNoSlowdown(true);
     final FlushOptions flush = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
 
+    final FlushOptions flushWithoutWaiting =
+            new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
+
     RocksSettings(Database.Mode mode) {
         database = new DBOptions()
                 .setCreateIfMissing(mode == Database.Mode.CREATE)
@@ -137,6 +140,7 @@ final class RocksSettings implements AutoCloseable {
 
     @Override
     public void close() {
+        flushWithoutWaiting.close();
         flush.close();
         writeWithoutWaiting.close();
         write.close();

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 /// results. Entries and snapshots come from the engine's thread; the rest may be called from any thread.
 final class V3Applier {
     private static final Logger LOG = LoggerFactory.getLogger(V3Applier.class);
+    private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final V3Replica.Setup setup;
     private final V3Data data;
@@ -52,6 +53,8 @@ final class V3Applier {
     // The open whole snapshots, whose views keep purged rows on disk.
     private final AtomicInteger copies = new AtomicInteger();
     private boolean reclaiming;
+    private volatile long lastAppliedNanos;
+    private volatile boolean busy;
     private volatile long lastQueued;
     private volatile long enabledUnderV2Auth;
     private volatile boolean closed;
@@ -222,6 +225,10 @@ final class V3Applier {
     /// Call often.
     void tick() {
         waiters.tick();
+        if (busy && setup.machine().scheduler().nanoTime() - lastAppliedNanos > IDLE_NANOS) {
+            busy = false;
+            jobs.add(data::idle);
+        }
     }
 
     void close() {
@@ -241,7 +248,9 @@ final class V3Applier {
         MvccState before = data.state();
         long start = setup.machine().scheduler().nanoTime();
         Applied applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents));
-        commits.record(setup.machine().scheduler().nanoTime() - start, TimeUnit.NANOSECONDS);
+        lastAppliedNanos = setup.machine().scheduler().nanoTime();
+        busy = true;
+        commits.record(lastAppliedNanos - start, TimeUnit.NANOSECONDS);
         MvccState state = data.state();
         recordDigest(state);
         for (V3Log.Listener listener : listeners) {

@@ -165,6 +165,11 @@ final class V3Data implements AutoCloseable {
                 .anyMatch(command -> parse(command).getAuth().hasEnable());
     }
 
+    /// See [Backend#idle].
+    void idle() {
+        backend().idle();
+    }
+
     /// See [MvccStore#purge].
     boolean purge() {
         return store.purge();
