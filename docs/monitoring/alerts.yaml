@@ -32,7 +32,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no leader and cannot accept writes"
-          action: "Restart the members that are down. If quorum is permanently lost, start one surviving member with --force-new-cluster."
+          action: "Restart the members that are down. If quorum is permanently lost, stop the survivors and use etcdctl recover."
       # The members that still run report the odd one until it is removed or repaired.
       - alert: MembersDiverged
         expr: max by (job, reason) (muster_diverged_members) > 0
