@@ -76,7 +76,7 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
     public void accept(EtcdOrigin origin) {
         if (origin.complete() && closesV2(config, origin)) {
             if (config.clients().v2()) {
-                warnings.accept("the v2 API and the console are off, because "
+                warnings.accept("the v2 API and its console pages are off, because "
                         + origin.closedBecause().orElseThrow() + "; set --enable-v2=true to serve them");
             }
             return;
