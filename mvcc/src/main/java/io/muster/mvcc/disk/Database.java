@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -153,11 +154,13 @@ final class Database implements Backend {
 
     private void reclaim(boolean background, BooleanSupplier superseded) {
         flush();
-        for (Table table : Table.values()) {
+        for (Table table : EnumSet.complementOf(EnumSet.of(Table.LATEST))) {
             guard.run(() -> Merges.mergeAll(db, family(table)));
         }
         guard.run(() -> Merges.collectBlobs(
                 db, family(Table.VALUES), directory.toFile().getUsableSpace(), background, superseded));
+        // Last, because it is merged at once and may need the space freed above.
+        guard.run(() -> Merges.mergeAll(db, family(Table.LATEST)));
     }
 
     @Override

@@ -36,7 +36,6 @@ final class RocksSettings implements AutoCloseable {
     private final ColumnFamilyOptions scanned = tableOptions(cache, null);
     private final ColumnFamilyOptions lookedUp = tableOptions(cache, filter);
     private final ColumnFamilyOptions latest = tiered(tableOptions(cache, filter));
-    private final ColumnFamilyOptions versions = tiered(tableOptions(cache, null));
     private final ColumnFamilyOptions values = tableOptions(cache, filter)
             .setEnableBlobFiles(true)
             .setMinBlobSize(MIN_BLOB_BYTES)
@@ -83,20 +82,21 @@ final class RocksSettings implements AutoCloseable {
         return switch (table) {
             case VALUES -> values;
             case LATEST -> latest;
-            case VERSIONS -> versions;
-            case REVISIONS -> scanned;
+            case VERSIONS, REVISIONS -> scanned;
             case META, LEASES, AUTH -> lookedUp;
         };
     }
 
-    /// For the large tables in key order, of which every flush overlaps all files. Merging runs of similar size
-    /// rewrites a row far less often than merging into levels. The largest merge needs free space for the whole
-    // table.
+    /// Every flush of `LATEST` overlaps all its files. Merging runs of similar size rewrites a row far less often than
+    /// merging into levels, but the largest merge needs free space for the whole table.
     private static ColumnFamilyOptions tiered(ColumnFamilyOptions table) {
         try (var merges = new CompactionOptionsUniversal()) {
             merges.setSizeRatio(20).setMinMergeWidth(3).setMaxSizeAmplificationPercent(50);
             return table.setCompactionStyle(CompactionStyle.UNIVERSAL)
                     .setCompactionOptionsUniversal(merges)
+                    // or that merge would run every 30 days
+                    .setTtl(0)
+                    .setPeriodicCompactionSeconds(0)
                     // the number of runs, each of which a lookup checks
                     .setLevel0FileNumCompactionTrigger(6);
         }
@@ -146,7 +146,6 @@ final class RocksSettings implements AutoCloseable {
         write.close();
         read.close();
         values.close();
-        versions.close();
         latest.close();
         lookedUp.close();
         scanned.close();

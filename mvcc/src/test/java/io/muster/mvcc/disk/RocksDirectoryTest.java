@@ -103,6 +103,19 @@ class RocksDirectoryTest {
     }
 
     @Test
+    void aPauseFlushesALargeWrite() {
+        directory.current().write(List.of(new Mutation(Table.VALUES, key(1), new byte[3 << 20])));
+
+        directory.current().idle();
+
+        Eventually.await("the flush", () -> {
+            try (RocksDirectory reader = RocksDirectory.readOnly(root)) {
+                return count(reader.current(), Table.VALUES) == 1;
+            }
+        });
+    }
+
+    @Test
     void aCrashBeforeOrAfterACommitLeavesOneWholeStore() throws IOException {
         writeOneRow();
         Staging staging = directory.stage();

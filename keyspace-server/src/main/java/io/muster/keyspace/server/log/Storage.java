@@ -188,7 +188,8 @@ public final class Storage implements AutoCloseable {
 
     /// Whether a data directory has a v3 store. It opens nothing.
     public static boolean hasV3(Path dataDir) {
-        return Files.exists(MemberDir.find(dataDir, "v3"));
+        return Files.exists(MemberDir.find(dataDir, "v3"))
+                || Files.exists(MemberDir.find(dataDir.resolve(TakenOverDir.NAME), "v3"));
     }
 
     public WriteAheadLog log() {

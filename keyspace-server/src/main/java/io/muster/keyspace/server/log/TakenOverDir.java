@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// The place of our files in a data directory that another etcd has written: the folder `muster`, which is like a
 /// data directory of its own. What the other etcd has written stays as it is.
 public final class TakenOverDir {
-    private static final String NAME = "muster";
+    static final String NAME = "muster";
     private static final String ORIGIN = "origin";
     private static final String SOURCE = "source";
 

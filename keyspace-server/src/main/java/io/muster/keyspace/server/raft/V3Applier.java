@@ -39,6 +39,8 @@ import org.slf4j.LoggerFactory;
 final class V3Applier {
     private static final Logger LOG = LoggerFactory.getLogger(V3Applier.class);
     private static final long IDLE_NANOS = Duration.ofSeconds(1).toNanos();
+    // A flush after each smaller burst would leave many small files.
+    private static final long FLUSHED_BURST_BYTES = 8 << 20;
 
     private final V3Replica.Setup setup;
     private final V3Data data;
@@ -54,7 +56,8 @@ final class V3Applier {
     private final AtomicInteger copies = new AtomicInteger();
     private boolean reclaiming;
     private volatile long lastAppliedNanos;
-    private volatile boolean busy;
+    // Applied since the last pause.
+    private final AtomicLong burstBytes = new AtomicLong();
     private volatile long lastQueued;
     private volatile long enabledUnderV2Auth;
     private volatile boolean closed;
@@ -225,8 +228,8 @@ final class V3Applier {
     /// Call often.
     void tick() {
         waiters.tick();
-        if (busy && setup.machine().scheduler().nanoTime() - lastAppliedNanos > IDLE_NANOS) {
-            busy = false;
+        if (setup.machine().scheduler().nanoTime() - lastAppliedNanos > IDLE_NANOS
+                && burstBytes.getAndSet(0) >= FLUSHED_BURST_BYTES) {
             jobs.add(data::idle);
         }
     }
@@ -249,7 +252,7 @@ final class V3Applier {
         long start = setup.machine().scheduler().nanoTime();
         Applied applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents));
         lastAppliedNanos = setup.machine().scheduler().nanoTime();
-        busy = true;
+        burstBytes.addAndGet(entry.weight());
         commits.record(lastAppliedNanos - start, TimeUnit.NANOSECONDS);
         MvccState state = data.state();
         recordDigest(state);
