@@ -13,11 +13,6 @@
   <artifactId>keyspace-server</artifactId>
   <description>One Raft member and its v2 and v3 APIs.</description>
 
-  <properties>
-    <!-- the simulations need the optimizing compiler -->
-    <unit.jit>-XX:TieredStopAtLevel=4</unit.jit>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
@@ -147,4 +142,47 @@
       </resource>
     </resources>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only the simulations gain from the optimizing compiler. With -Dtest, both executions would run the same tests. -->
+      <id>simulations</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludes>
+                    <exclude>**/*$*</exclude>
+                    <exclude>**/simulation/*Test.java</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>simulations</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/simulation/*Test.java</include>
+                  </includes>
+                  <argLine>-XX:+UseSerialGC</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
