@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Limits on the number of tokens. A full service serves existing ones.
+@Tag("integration")
 class FullServiceTest {
     private static final String NODE = "value=n1=http://10.0.0.1:2380";
     private static final String PRIVATE = "/v2/keys/_etcd/registry/mine/_config/size";

@@ -33,10 +33,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The registry by gRPC, through the service's port: what is answered, and what is refused with which words.
+@Tag("integration")
 class V3ApiTest {
     private static final int PATIENCE_SECONDS = 20;
     private static final String REGISTRY = "/_etcd/registry/";

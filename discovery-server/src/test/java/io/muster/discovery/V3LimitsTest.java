@@ -19,10 +19,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The port's limits hold for gRPC, and count it together with HTTP/1.1.
+@Tag("integration")
 class V3LimitsTest {
     private static final int PATIENCE_SECONDS = 20;
     private static final String SIZE = "/_etcd/registry/own/_config/size";

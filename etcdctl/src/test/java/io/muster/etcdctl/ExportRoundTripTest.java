@@ -17,11 +17,13 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `import` restores whatever `export` wrote.
+@Tag("integration")
 class ExportRoundTripTest {
     private static final long SEED = Long.getLong("export.seed", 1);
     private static final Key APP = Key.of("/app");

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// `lock`, `elect`, `queue` and `register`: programs that share work.
 @Timeout(120)
+@Tag("integration")
 class RecipesTest {
     @AutoClose
     private final FaultProxy member = FaultProxy.start();
@@ -75,7 +76,6 @@ class RecipesTest {
     }
 
     @Test
-    @Tag("integration")
     void aLockSurvivesAFailedRenewal() throws Exception {
         String renewal = "PUT /v2/keys/locks/job/00000000000000000002";
         member.answer(renewal, 503, "unavailable");
@@ -88,7 +88,6 @@ class RecipesTest {
     }
 
     @Test
-    @Tag("integration")
     void shutdownMayOutlastTheTtl() throws Exception {
         String program =
                 "trap 'sleep 16; exit 5' TERM; touch " + directory + "/begun; while :; do sleep 1; done 2>/dev/null";

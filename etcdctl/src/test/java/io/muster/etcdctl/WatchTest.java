@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Tag("integration")
 class WatchTest {
     private static final int HISTORY = 1000;
 
@@ -146,7 +147,6 @@ class WatchTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"INT", "TERM"})
-    @Tag("integration")
     void interruptEndsAWatchWithSuccess(String signal) throws Exception {
         Process watch = process("watch", "--forever", "/a");
         try (var lines = watch.inputReader(StandardCharsets.UTF_8)) {
@@ -160,7 +160,6 @@ class WatchTest {
     }
 
     @Test
-    @Tag("integration")
     void interruptEndsACheckForEverWithSuccess() throws Exception {
         Process check = process("cluster-health", "-f");
         try (var lines = check.inputReader(StandardCharsets.UTF_8)) {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Units that people move, by the API and by the keyspace.
 @ParameterizedClass
 @ValueSource(strings = {"API", "etcd"})
+@Tag("integration")
 class DrainTest extends WithCluster {
     private static final String CLOSED =
             "0a1b2c3d.../10.0.0.1 gets no new units from now on." + " To open it again: fleetctl uncordon 0a1b2c3d\n";

@@ -13,9 +13,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What people type and save, beside what guides tell.
+@Tag("integration")
 class EverydayTest extends WithCluster {
     @Test
     void aFileFromAnotherSystemLosesNothing() throws IOException {

@@ -15,9 +15,11 @@ import java.security.cert.Certificate;
 import java.util.Map;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class HttpsTest {
     private static final char[] PASSWORD = "changeit".toCharArray();
 

@@ -17,9 +17,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Commands on machines, with programs in `PATH` that write down how they were called.
+@Tag("integration")
 class RemoteTest extends WithCluster {
     private String ssh = "";
 

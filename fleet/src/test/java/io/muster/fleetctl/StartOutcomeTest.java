@@ -16,9 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("integration")
 class StartOutcomeTest extends WithCluster {
     private static final UnitFile FILE = UnitFile.parse(SLEEPER);
     private static final Duration TTL = Duration.ofHours(1);

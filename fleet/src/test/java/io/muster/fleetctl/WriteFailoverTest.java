@@ -15,11 +15,13 @@ import java.net.URL;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Writes to an endpoint that serves reads, and then fails.
+@Tag("integration")
 class WriteFailoverTest extends WithCluster {
     private static final int NO_RESPONSE = 0;
 

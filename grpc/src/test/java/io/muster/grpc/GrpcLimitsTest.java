@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The client timeout and the memory budgets, against clients that do not finish sending or do not read.
+@Tag("integration")
 class GrpcLimitsTest {
     private static final Duration SHORT = Duration.ofMillis(100);
     private static final Duration LONG = Duration.ofHours(1);
@@ -279,7 +280,6 @@ class GrpcLimitsTest {
 
     // grpc-java pings after 10 seconds at the earliest.
     @Test
-    @Tag("integration")
     void clientThatIgnoresPingsIsDisconnected() throws Exception {
         run(LONG, new ClientPolicy(Duration.ZERO, SHORT, SHORT, false), (_, client) -> {
             int stream = client.open(STREAM);

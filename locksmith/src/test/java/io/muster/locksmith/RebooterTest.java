@@ -19,10 +19,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A machine whose programs are scripts, and whose time passes at once.
+@Tag("integration")
 class RebooterTest {
     private final FaultProxy member = FaultProxy.start();
     private final Map<Integer, Event> events = new TreeMap<>();

@@ -24,11 +24,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares two stores with a model. One purges at once. The other purges rarely, writes entries in parts and crashes.
+@Tag("integration")
 class StoreModelTest {
     private static final Identity ANYBODY = Identity.getDefaultInstance();
     private static final int TINY_HEAP = 1500;

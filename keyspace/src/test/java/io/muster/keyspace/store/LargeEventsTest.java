@@ -16,9 +16,11 @@ import io.muster.keyspace.wire.SnapshotCodec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Values that are large together must not stay for as long as a thousand events last.
+@Tag("integration")
 class LargeEventsTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00Z");
     private static final Watch.Listener NOBODY = new Watch.Listener() {

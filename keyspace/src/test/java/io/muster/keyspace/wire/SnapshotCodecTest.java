@@ -18,8 +18,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class SnapshotCodecTest {
     private static final Instant NOON = Instant.parse("2026-01-01T12:00:00.000000001Z");
 

@@ -29,6 +29,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -254,6 +255,7 @@ class AuthStateTest {
     }
 
     @Test
+    @Tag("integration")
     void namesAndTheTotalSizeAreLimited() {
         String tooLong = "n".repeat(AuthCommands.NAME_BYTES_MAX + 1);
         assertTrue(String.valueOf(auth("user_add { name: '" + tooLong + "' }")).contains("1024 bytes"));

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A mutated file fails its checksum. Without that check, it gives a usable store or an error that names the file.
 /// `-Dbolt.mutations=N` tries more files.
 @Timeout(600)
+@Tag("integration")
 class BoltFuzzTest {
     private static final int PAGE = 4096;
     private static final List<Integer> EXTREMES =

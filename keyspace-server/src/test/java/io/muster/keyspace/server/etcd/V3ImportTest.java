@@ -34,12 +34,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The takeover of one directory with v3 data.
+@Tag("integration")
 class V3ImportTest {
     private static final String LOG = "member/wal/0000000000000000-0000000000000000.wal";
 

@@ -26,9 +26,11 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.Callback;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Pages, updates and open tabs count against one budget.
+@Tag("integration")
 class PageBudgetTest {
     private static final int KB = 1 << 10;
     private static final Template TEXT = Mustache.compiler().compile("{{.}}");

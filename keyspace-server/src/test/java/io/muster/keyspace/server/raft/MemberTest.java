@@ -9,9 +9,11 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Read.Consistency;
 import io.muster.keyspace.server.raft.engine.AppendStats;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class MemberTest {
     @TempDir
     private Path root;

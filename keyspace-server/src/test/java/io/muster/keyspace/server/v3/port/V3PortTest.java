@@ -66,12 +66,14 @@ import org.eclipse.jetty.io.ByteArrayEndPoint;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// gRPC on the client port, between a real client and a scripted API.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class V3PortTest {
     private static final RangeRequest RANGE = RangeRequest.getDefaultInstance();
     private static final RangeResponse EMPTY = RangeResponse.getDefaultInstance();

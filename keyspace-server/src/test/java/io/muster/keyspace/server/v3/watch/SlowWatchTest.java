@@ -10,9 +10,11 @@ import io.muster.grpc.v3.WatchResponse;
 import io.muster.keyspace.server.v3.TestClient;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Slow clients and large revisions.
+@Tag("integration")
 class SlowWatchTest {
     private static final String LARGE = "x".repeat(100_000);
     private static final String HUGE = "x".repeat(1_000_000);
