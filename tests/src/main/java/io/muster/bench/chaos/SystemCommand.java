@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// A short system command, such as `ip`, `mount` or `kill`, run to its end.
-final class SystemCommand {
+public final class SystemCommand {
     private SystemCommand() {}
 
     /// The output of a command.
@@ -29,7 +29,7 @@ final class SystemCommand {
         }
     }
 
-    static String run(String... command) {
+    public static String run(String... command) {
         return run(List.of(command));
     }
 

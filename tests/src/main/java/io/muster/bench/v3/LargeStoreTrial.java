@@ -70,14 +70,16 @@ final class LargeStoreTrial implements Trial {
                     stage.results().add(RESTART, peer, store.restart());
                 }
                 Writers writers = new Writers(store);
-                writers.until(after(WARM_UP_SECONDS));
                 if (stage.wants(JOIN, ELECTIONS)) {
+                    writers.until(after(WARM_UP_SECONDS));
                     stage.progress("adding a member to " + peer);
                     join(stage, peer, server, writers);
-                    // The leader deletes the snapshot that it sent only after further writes.
-                    writers.until(after(WARM_UP_SECONDS));
                 }
                 if (stage.wants(WAIT, FAILED, AFTER)) {
+                    // A virtual machine that returns this cache to its host stalls its disk meanwhile.
+                    store.evict();
+                    // The leader deletes the snapshot that it sent only after further writes.
+                    writers.until(after(WARM_UP_SECONDS));
                     compact(stage, peer, writers);
                 }
             }

@@ -2,6 +2,7 @@ package io.muster.bench.v3;
 
 import io.muster.bench.Directories;
 import io.muster.bench.StaticCluster;
+import io.muster.bench.chaos.SystemCommand;
 import io.muster.bench.table.Stage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,6 +57,12 @@ record SizedStore(StaticCluster cluster, Path folder) implements AutoCloseable {
             Calls.awaitServing(cluster.process(i), cluster.clientUrl(i));
         }
         return (System.nanoTime() - start) / 1e9;
+    }
+
+    /// Drops the members' files from the page cache.
+    void evict() {
+        String script = "find \"$0\" -ignore_readdir_race -type f -exec dd if={} iflag=nocache count=0 \\;";
+        SystemCommand.run("sh", "-c", script, folder.toString());
     }
 
     /// The size of the largest data directory, with the Raft log.
