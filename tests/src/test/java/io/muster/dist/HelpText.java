@@ -18,7 +18,7 @@ record HelpText(String text) {
     static final Pattern ETCD = layout(NAMES + "(?: '(?<value>.*)')?\\n +(?<about>.+)");
 
     /// `--name, -n default`, where `...` is a value without a default.
-    static final Pattern ETCDCTL = layout(NAMES + "(?: (?:\\.\\.\\.|(?<value>\\S+)))? +(?<about>.+)");
+    static final Pattern ETCDCTL = layout(NAMES + "(?: (?:\\.\\.\\.|(?<value>\\S+)))?  +(?<about>.+)");
 
     /// `-n, --name=VALUE`, with the default in the description.
     static final Pattern FLEETCTL = layout(NAMES + "(?:=VALUE| FILE)?(?<value>) +(?<about>.+)");

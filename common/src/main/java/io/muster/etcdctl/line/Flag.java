@@ -75,7 +75,7 @@ public record Flag(List<String> names, Kind kind, String defaultValue, String su
                     ? ""
                     : " " + (flag.defaultValue().isEmpty() ? "..." : flag.defaultValue());
             text.append("   ")
-                    .append(String.format("%-25s ", String.join(", ", names) + value))
+                    .append(String.format("%-24s  ", String.join(", ", names) + value))
                     .append(flag.summary())
                     .append('\n');
         }

@@ -43,7 +43,7 @@ public final class V3Options {
     private static final Flag DIAL_TIMEOUT = Flag.duration("dial-timeout", "2s", "connection timeout per endpoint");
     private static final Flag COMMAND_TIMEOUT = Flag.duration("command-timeout", "5s", "request timeout");
     private static final Flag KEEPALIVE_TIME =
-            Flag.duration("keepalive-time", "2s", "silence before a connection is pinged; at least 10s is used");
+            Flag.duration("keepalive-time", "2s", "keepalive interval; at least 10s is used");
     private static final Flag KEEPALIVE_TIMEOUT =
             Flag.duration("keepalive-timeout", "6s", "timeout for the response to a ping");
     private static final Flag DEBUG = Flag.toggle("debug", "print each request's type and endpoint");

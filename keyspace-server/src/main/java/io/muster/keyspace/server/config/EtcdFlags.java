@@ -108,8 +108,8 @@ public final class EtcdFlags {
                 obeyed("max-header-bytes", COUNT, "1048576", "maximum size of request headers"),
                 obeyed("max-body-bytes", COUNT, "0", "maximum total of all request bodies; 0 means 1/16 of the heap"),
                 obeyed("max-connections", COUNT, "20000", "maximum client connections; others get 503 and are closed"),
-                obeyed("max-watches", COUNT, "20000", "maximum open watches; excess requests get 503"),
-                obeyed("max-pending-writes", COUNT, "10000", "maximum pending writes; excess requests get 503"),
+                obeyed("max-watches", COUNT, "20000", "maximum open v2 watches; excess requests get 503"),
+                obeyed("max-pending-writes", COUNT, "10000", "maximum pending v2 writes; excess requests get 503"),
                 obeyed("client-timeout", COUNT, "30000", "timeout for slow clients in milliseconds"));
     }
 
