@@ -82,9 +82,11 @@ final class ClusterDirectory implements AutoCloseable {
         return List.copyOf(seats);
     }
 
-    /// The cluster's self-signed certificate, which is created once.
+    /// The cluster's self-signed certificate, which is created once. Unusable files are replaced, so their directory
+    /// has a name that the user's own keys do not have.
     TlsFiles certificate() throws UnusableTls {
-        return SelfSigned.in(root.resolve("tls"), List.of(PortLease.HOST, "localhost"), 20, InstantSource.system());
+        return SelfSigned.in(
+                root.resolve("muster-tls"), List.of(PortLease.HOST, "localhost"), 20, InstantSource.system());
     }
 
     /// Deletes the members of a cluster whose first start has failed.

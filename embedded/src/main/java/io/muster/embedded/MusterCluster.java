@@ -142,8 +142,11 @@ public final class MusterCluster implements AutoCloseable {
                     members.forEach(MusterMember::reportFault);
                     return attempt.get();
                 },
-                () -> "no quorum among " + members
-                        + "; restart or reconnect a majority, or raise the builder's timeout()");
+                () -> members.stream().allMatch(MusterMember::isAvailable)
+                        ? "all of " + members
+                                + " run, but are not ready; see their log for the cause, such as a full disk or different cluster IDs, or raise the builder's timeout()"
+                        : "no quorum among " + members
+                                + "; restart or reconnect a majority, or raise the builder's timeout()");
     }
 
     /// The options of a cluster. A builder can start any number of clusters.
@@ -222,7 +225,7 @@ public final class MusterCluster implements AutoCloseable {
             return this;
         }
 
-        /// Starts the members, and waits until each accepts writes. After a failure, nothing keeps running.
+        /// Starts the members, and waits until each has a quorum. After a failure, nothing keeps running.
         ///
         /// @return the cluster, which the caller must close
         /// @throws IllegalArgumentException for an unknown flag or an invalid value

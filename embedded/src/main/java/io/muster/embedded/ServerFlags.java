@@ -19,7 +19,9 @@ record ServerFlags(Map<String, String> values) {
     private static final Pattern FLAG = Pattern.compile("--?([a-z][a-z0-9-]*)(?:=(.*))?", Pattern.DOTALL);
     private static final Pattern RESERVED =
             Pattern.compile("name|(data|wal)-dir|config|config-file|listen-peer-urls|initial-advertise-peer-urls"
-                    + "|advertise-client-urls|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster");
+                    + "|advertise-client-urls|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster"
+                    // their names with --compat=0.4
+                    + "|[cdns]|[cs]l|(peer-)?(bind-)?addr|peers(-file)?");
     private static final Pattern NEEDS_TLS = Pattern.compile(
             "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
 

@@ -25,10 +25,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -110,6 +112,7 @@ class MusterClusterTest {
         "--no-such-flag, no-such-flag",
         "--election-timeout=soon, soon",
         "--data-dir=x, directory()",
+        "-d=x, directory()",
         "5, not a flag",
         "--listen-client-urls=http://127.0.0.1:0, fixed port",
         "--advertise-client-urls=http://127.0.0.1:1, --listen-client-urls",
@@ -122,6 +125,45 @@ class MusterClusterTest {
                 message,
                 () -> MusterCluster.builder().directory(directory).flags(flag).start());
         assertArrayEquals(new String[0], directory.toFile().list());
+    }
+
+    @Test
+    void tlsKeepsTheKeysOfTheUser() throws IOException {
+        Path key = Files.createDirectory(directory.resolve("tls")).resolve("key.pem");
+        Files.writeString(key, "encrypted");
+        MusterCluster.builder().directory(directory).tls().start().close();
+        assertEquals("encrypted", Files.readString(key));
+    }
+
+    @Test
+    void aTimeoutOfRunningMembersRefersToTheirLog() {
+        assertFails(
+                MusterException.class,
+                "see their log",
+                MusterCluster.builder()
+                        .flags("--min-free-bytes=999999999999999")
+                        .timeout(Duration.ofMillis(200))::start);
+    }
+
+    @Test
+    void aDamagedStoreLeavesNoWorkerThreads() throws IOException {
+        MusterCluster.Builder builder = MusterCluster.builder().directory(directory);
+        try (MusterCluster cluster = builder.start()) {
+            Requests.put(cluster.leader(), "1");
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path table :
+                    files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+                byte[] bytes = Files.readAllBytes(table);
+                bytes[10] ^= 1;
+                Files.write(table, bytes);
+            }
+        }
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+        assertThrows(MusterException.class, builder::start);
+        Eventually.await("the end of the workers", () -> Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("snapshot-saver|state-transfer"))
+                .allMatch(before::contains));
     }
 
     @Test

@@ -19,19 +19,30 @@ final class NativeLibrary {
         URL jar = RocksDB.class.getProtectionDomain().getCodeSource().getLocation();
         if (!jar.getProtocol().equals("file")) {
             // nested in the jar of a program that embeds Muster
-            RocksDB.loadLibrary();
+            loadFromJar();
             return;
         }
         Path directory = beside(jar);
         try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjni*")) {
             if (libraries.iterator().hasNext()) {
                 RocksDB.loadLibrary(List.of(directory.toString()));
-            } else {
-                RocksDB.loadLibrary();
+                return;
             }
         } catch (IOException | UnsatisfiedLinkError | RuntimeException e) {
             String message = "cannot load RocksDB from " + directory + ": " + e.getMessage()
                     + "; the v3 API needs Muster's complete distribution and the C++ runtime (Debian: libstdc++6)";
+            throw new UncheckedIOException(message, new IOException(message, e));
+        }
+        loadFromJar();
+    }
+
+    private static void loadFromJar() {
+        try {
+            RocksDB.loadLibrary();
+        } catch (UnsatisfiedLinkError | RuntimeException e) {
+            String message = "cannot load RocksDB from its jar: " + e.getMessage()
+                    + "; the v3 API needs Muster's complete distribution, or as a library the C++ runtime and a java.io.tmpdir (now "
+                    + System.getProperty("java.io.tmpdir") + ") that is writable and not mounted noexec";
             throw new UncheckedIOException(message, new IOException(message, e));
         }
     }

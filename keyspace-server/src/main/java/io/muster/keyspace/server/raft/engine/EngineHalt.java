@@ -2,7 +2,9 @@ package io.muster.keyspace.server.raft.engine;
 
 import io.muster.keyspace.server.log.Halt;
 import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +28,7 @@ final class EngineHalt {
     }
 
     private static String describe(Throwable fault) {
-        String message = fault.getMessage();
+        String message = fault instanceof FileSystemException ? Reason.of(fault) : fault.getMessage();
         boolean forOperators = fault instanceof IOException || fault instanceof UnusableDataDir;
         return message == null || !forOperators ? fault.toString() : message;
     }

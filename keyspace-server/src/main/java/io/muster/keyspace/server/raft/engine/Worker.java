@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,7 @@ final class Worker implements AutoCloseable {
     private final EventLoop loop;
     private final Executor engine;
     private final Consumer<Throwable> halt;
+    private final AtomicBoolean started = new AtomicBoolean();
     private volatile boolean closed;
 
     interface Job<T> {
@@ -33,11 +35,14 @@ final class Worker implements AutoCloseable {
         this.engine = engine;
         this.halt = halt;
         this.loop = scheduler.newLoop(name, halt);
-        loop.start();
     }
 
     /// Runs a job after the waiting ones, then passes its result to `then` on the engine's thread.
     <T> void run(Job<T> job, Consumer<T> then) {
+        // Not earlier, because nobody closes the engine of a member that fails to start.
+        if (!started.getAndSet(true)) {
+            loop.start();
+        }
         loop.execute(() -> {
             try {
                 if (!closed) {
@@ -56,7 +61,7 @@ final class Worker implements AutoCloseable {
         closed = true;
         CompletableFuture<Void> idle = new CompletableFuture<>();
         loop.execute(() -> idle.complete(null));
-        if (!loop.isStopped() && !scheduler.await(idle, STOP_TIMEOUT)) {
+        if (started.get() && !loop.isStopped() && !scheduler.await(idle, STOP_TIMEOUT)) {
             LOG.warn("the thread {} is still working", name);
         }
         loop.stopNow();
