@@ -164,8 +164,11 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /// Takes a picture for desk and phone, light and dark.
+    /// Takes a picture for desk and phone, light and dark, if `-Dscreenshots` is set. No test reads them.
     void pictures(Path folder, String name) {
+        if (!Boolean.getBoolean("screenshots")) {
+            return;
+        }
         picture(folder.resolve(name + ".png"));
         dark(true);
         picture(folder.resolve(name + "-dark.png"));

@@ -21,7 +21,7 @@ class ChaosIT {
 
     @Test
     void nothingIsLostStaleOrComplainedOfWhateverHappens() {
-        Command chaos = chaos("--seed=1", "--minutes=0");
+        Command chaos = chaos("--seed=1", "--minutes=0", "--light");
 
         System.out.println(chaos.output());
         assertEquals(0, chaos.exitCode(), chaos.output() + chaos.errors());

@@ -59,7 +59,7 @@ class CloudInitIT extends OnSystemdMachines {
         assertFalse(plain.shell("node-agent plan --from-cloud-init").contains("change "));
         withDrive.shell("echo edited >/etc/app.conf");
 
-        RebootCheck.run(machines, members);
+        RebootCheck.runAllAtOnce(machines, members);
 
         assertEquals("edited", withDrive.shell("cat /etc/app.conf"));
     }

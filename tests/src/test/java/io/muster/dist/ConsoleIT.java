@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
-/// The pages of three members, as somebody sees them in a real browser. Leaves pictures in `target/pages`.
+/// The pages of three members, as somebody sees them in a real browser.
 class ConsoleIT extends InBrowser {
     private static StaticCluster cluster;
     private static V2Client client;

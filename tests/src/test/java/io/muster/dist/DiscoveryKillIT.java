@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +47,8 @@ class DiscoveryKillIT {
     private static final long SEED = Long.getLong("discovery.seed", new Random().nextLong(1_000_000));
     private static final int SIZE = 3;
     private static final int KILLED_WITHIN_MILLIS = 700;
+    // Leaves CPU time for the servers that are starting.
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(10);
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     // What a real node says of a connection that broke while it registered, and of a server that needs more than 5 s
@@ -188,6 +191,7 @@ class DiscoveryKillIT {
     // A second crowd, that is cut in the middle of whatever it does.
     private void askForTokens() {
         for (int i = 0; writing.get(); i++) {
+            LockSupport.parkNanos(WRITE_PAUSE.toNanos());
             try {
                 V2Client.Reply token = client.get("/new");
                 if (token.ok()) {

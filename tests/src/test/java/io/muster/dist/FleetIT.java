@@ -68,7 +68,7 @@ class FleetIT extends OnSystemdMachines {
             until [ -e /tmp/enough ]; do
                 n=$((n + 1))
                 /opt/muster/bin/etcdctl set /written/$n $n >/dev/null 2>&1 && echo "/written/$n" >>/tmp/acknowledged
-                sleep 0.3
+                sleep 1
             done
             sort /tmp/acknowledged >/tmp/wanted
             /opt/muster/bin/etcdctl --timeout=30s --total-timeout=60s ls --quorum /written | sort >/tmp/found

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -32,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// founder goes, and nothing that was acknowledged does.
 class MembershipIT {
     private static final Map<String, String> API = Map.of("ETCDCTL_API", "2");
+    // Leaves CPU time for the servers that are starting.
+    private static final Duration WRITE_PAUSE = Duration.ofMillis(10);
     private static final Duration LIMIT = Duration.ofSeconds(40);
     private static final Pattern INITIAL_CLUSTER = Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]+)\"");
     private static final int PLACES = 8;
@@ -133,6 +136,7 @@ class MembershipIT {
 
     private void write() {
         for (int i = 0; writing; i++) {
+            LockSupport.parkNanos(WRITE_PAUSE.toNanos());
             try {
                 String url = urls.get(i % urls.size());
                 if (new V2Client(url).set("/load/" + i, "v" + i).ok()) {

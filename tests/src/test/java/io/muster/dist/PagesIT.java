@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
-/// The discovery server's pages, as somebody sees them in a real browser. Leaves pictures in `target/pages`.
+/// The discovery server's pages, as somebody sees them in a real browser.
 class PagesIT extends InBrowser {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String SECRET = "only for this test, and long enough";

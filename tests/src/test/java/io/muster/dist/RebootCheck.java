@@ -24,10 +24,19 @@ final class RebootCheck {
 
     /// @param members all machines of the cluster
     static void run(SystemdMachines machines, List<Container> members) {
+        run(machines, members, 0);
+    }
+
+    /// Runs only the last round, in which all machines reboot at once.
+    static void runAllAtOnce(SystemdMachines machines, List<Container> members) {
+        run(machines, members, members.size());
+    }
+
+    private static void run(SystemdMachines machines, List<Container> members, int firstRound) {
         awaitCluster(members);
         String cluster = identity(members.getFirst());
         List<Set<String>> before = Concurrently.map(members, RebootCheck::files);
-        for (int round = 0; round <= members.size(); round++) {
+        for (int round = firstRound; round <= members.size(); round++) {
             List<Container> rebooted = round < members.size() ? List.of(members.get(round)) : members;
             rebooted.getFirst().await("etcdctl set /reboots/%d %<d".formatted(round), String.valueOf(round)::equals);
 
@@ -37,7 +46,7 @@ final class RebootCheck {
             int lastKey = round;
             Concurrently.forEach(rebooted, machine -> {
                 assertEquals(cluster, identity(machine), machine.name());
-                for (int key = 0; key <= lastKey; key++) {
+                for (int key = firstRound; key <= lastKey; key++) {
                     assertEquals(String.valueOf(key), machine.shell(ETCDCTL + " get --quorum /reboots/" + key));
                 }
                 assertEquals(

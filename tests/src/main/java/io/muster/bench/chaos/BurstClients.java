@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 
 /// Clients that sometimes all write at once, so that one log entry holds many writes and may be cut in the
 /// middle. They also store large values, so that a snapshot has several parts.
-record BurstClients(List<MemberClient> members, Random random, Evidence evidence) implements Workload {
+record BurstClients(List<MemberClient> members, Random random, Pace pace, Evidence evidence) implements Workload {
     private static final int CLIENTS = 100;
     private static final int PAUSE_MILLIS = 4_000;
     // A snapshot needs more than 1 MiB to have several parts. Members save snapshots at the same indexes, where they
@@ -39,7 +39,7 @@ record BurstClients(List<MemberClient> members, Random random, Evidence evidence
                 client.join();
             }
             for (int pause = random.nextInt(PAUSE_MILLIS); pause > 0 && !ending.getAsBoolean(); pause -= 100) {
-                Thread.sleep(100);
+                pace.pause(100);
             }
         }
     }
@@ -60,7 +60,7 @@ record BurstClients(List<MemberClient> members, Random random, Evidence evidence
                 }
                 n++;
             }
-            Thread.sleep(100);
+            pace.pause(100);
         }
     }
 

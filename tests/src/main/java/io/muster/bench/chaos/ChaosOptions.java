@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 /// @param loopback whether to use no namespaces, even if they are possible
 /// @param data the directory for data and logs of the members
 /// @param recipes whether the clients use locks, elections and queues by `etcdctl` instead of single keys
+/// @param light whether the clients run at full speed only around the start of each fault
 /// @param plants planted bugs, for which the run must end with 1
 record ChaosOptions(
         long seed,
@@ -27,6 +28,7 @@ record ChaosOptions(
         boolean loopback,
         Path data,
         boolean recipes,
+        boolean light,
         Set<PlantedBug> plants) {
     // This directory survives a reboot, so it is on a disk.
     private static final Path DISK = Path.of("/var/tmp");
@@ -60,7 +62,11 @@ record ChaosOptions(
                 "--network=namespaces|loopback",
                 "--data=DIRECTORY",
                 "--recipes",
+                "--light",
                 "--plant=BUG,...");
+        if (given.isSet("--light") && given.isSet("--recipes")) {
+            throw new IllegalArgumentException("--light does not apply to --recipes: omit one of them");
+        }
         long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
         Path data = Files.isWritable(DISK) ? DISK : Path.of(System.getProperty("java.io.tmpdir"));
         return new ChaosOptions(
@@ -72,6 +78,7 @@ record ChaosOptions(
                 given.text("--network").map(ChaosOptions::isLoopback).orElse(false),
                 given.text("--data").map(path -> Path.of(path).toAbsolutePath()).orElse(data),
                 given.isSet("--recipes"),
+                given.isSet("--light"),
                 given.text("--plant").map(PlantedBug::named).orElse(Set.of()));
     }
 

@@ -16,12 +16,15 @@ import java.util.concurrent.Callable;
 final class ChaosRun implements HistoryListener {
     // The leader checks for expired keys twice a second. The rest of the limit is for busy machines.
     private static final Duration EXPIRY_LIMIT = Duration.ofSeconds(10);
+    // Covers the calm before a fault and the election after it.
+    private static final Duration FULL_SPEED = Duration.ofSeconds(4);
 
     private final PrintStream out;
     private final ChaosOptions options;
     private final ChaosCluster cluster;
     private final Violations violations = new Violations();
     private final OperationCounts counts = new OperationCounts();
+    private final Pace pace = new Pace();
     private final List<Epoch> epochs = new ArrayList<>();
     private final LogInspection inspection;
     private final FaultRounds faults;
@@ -82,7 +85,7 @@ final class ChaosRun implements HistoryListener {
                     .v3()
                     .checkSuccessor(cluster.running().getFirst().client().base(), state.from());
         });
-        epochs.add(new Epoch(cluster, options, next, index));
+        epochs.add(new Epoch(cluster, options, pace, next, index));
     }
 
     private int report() {
@@ -106,6 +109,9 @@ final class ChaosRun implements HistoryListener {
         Evidence evidence = epochs.getLast().evidence();
         evidence.watches().expectSilent(fault.silentIndices(cluster.size()));
         evidence.lifetimes().checkExpired(expiring(), Duration.ZERO, EXPIRY_LIMIT);
+        if (options.light()) {
+            pace.slowDownAfter(FULL_SPEED);
+        }
     }
 
     private Map<String, Callable<JsonNode>> expiring() {

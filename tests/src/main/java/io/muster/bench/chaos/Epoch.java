@@ -16,7 +16,7 @@ final class Epoch implements AutoCloseable {
     /// Starts them.
     ///
     /// @param index the index after which the watches begin
-    Epoch(ChaosCluster cluster, ChaosOptions options, Evidence evidence, long index) {
+    Epoch(ChaosCluster cluster, ChaosOptions options, Pace pace, Evidence evidence, long index) {
         this.evidence = evidence;
         this.snapshots = new SnapshotCheck(evidence.violations());
         this.snapshotWatch = SnapshotWatch.start(cluster, snapshots, options.plants(PlantedBug.SNAPSHOT_BYTE));
@@ -24,10 +24,10 @@ final class Epoch implements AutoCloseable {
             boolean silent = options.plants(PlantedBug.SILENT_WATCH) && member.number() == 0;
             watches.add(MemberWatch.start(member, silent ? "/elsewhere" : Load.FOLDER, index, evidence));
         }
-        this.load = Load.start(cluster.members(), options, evidence);
+        this.load = Load.start(cluster.members(), options, pace, evidence);
         List<String> urls =
                 cluster.members().stream().map(member -> member.client().base()).toList();
-        this.v3 = new V3Load(urls, options.seed(), options.plants(), evidence);
+        this.v3 = new V3Load(urls, options.seed(), options.plants(), pace, evidence);
     }
 
     V3Load v3() {

@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 /// refreshing them.
 ///
 /// @param eternal whether the planted bug omits their time to live
-record ExpiringKeys(List<MemberClient> members, Random random, boolean eternal, Evidence evidence) implements Workload {
+record ExpiringKeys(List<MemberClient> members, Random random, boolean eternal, Pace pace, Evidence evidence)
+        implements Workload {
     static final String FOLDER = Load.FOLDER + "/ttl";
 
     /// The time to live of most keys.
@@ -36,7 +37,7 @@ record ExpiringKeys(List<MemberClient> members, Random random, boolean eternal, 
                 ask(member, directory, "?dir=true", "", seconds);
                 ask(member, directory + "/child", "", "value=t" + n, seconds);
             }
-            Thread.sleep(random.nextInt(PAUSE_MILLIS));
+            pace.pause(random.nextInt(PAUSE_MILLIS));
         }
     }
 

@@ -18,6 +18,8 @@ final class Load implements AutoCloseable {
     private final HttpClient http = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(CONNECT_LIMIT)
+            // saves several thread switches per request
+            .executor(Runnable::run)
             .build();
     private final Workloads clients;
 
@@ -28,7 +30,7 @@ final class Load implements AutoCloseable {
     /// Starts the clients.
     ///
     /// @param options their seed determines the operations of each client, but not the results
-    static Load start(List<ChaosMember> cluster, ChaosOptions options, Evidence evidence) {
+    static Load start(List<ChaosMember> cluster, ChaosOptions options, Pace pace, Evidence evidence) {
         Load load = new Load(evidence);
         List<MemberClient> members = new ArrayList<>();
         for (ChaosMember member : cluster) {
@@ -36,18 +38,18 @@ final class Load implements AutoCloseable {
                     new MemberClient(load.http, member.number(), member.client().base());
             members.add(client);
             int seed = 100 + 10 * member.number();
-            load.clients.begin(new LocalReads(client, member::starts, random(options, seed), evidence));
-            load.clients.begin(new WorkQueue(member.number(), client, random(options, seed + 1), evidence));
+            load.clients.begin(new LocalReads(client, member::starts, random(options, seed), pace, evidence));
+            load.clients.begin(new WorkQueue(member.number(), client, random(options, seed + 1), pace, evidence));
         }
         for (int i = 0; i < members.size() * CLIENTS_EACH; i++) {
             KeyClient client = new KeyClient(members.get(i % members.size()), options.plants(PlantedBug.STALE_READS));
-            load.clients.begin(new SharedKeys(i, client, random(options, i), evidence));
+            load.clients.begin(new SharedKeys(i, client, random(options, i), pace, evidence));
         }
-        BurstClients bursts = new BurstClients(members, random(options, -2), evidence);
+        BurstClients bursts = new BurstClients(members, random(options, -2), pace, evidence);
         load.clients.begin(bursts);
         load.clients.begin(bursts::storeLargeValues);
-        load.clients.begin(
-                new ExpiringKeys(members, random(options, -1), options.plants(PlantedBug.ETERNAL_KEYS), evidence));
+        load.clients.begin(new ExpiringKeys(
+                members, random(options, -1), options.plants(PlantedBug.ETERNAL_KEYS), pace, evidence));
         return load;
     }
 

@@ -8,7 +8,8 @@ import java.util.function.IntSupplier;
 /// A client of one member that reads without a quorum, and sometimes writes.
 ///
 /// @param starts the number of the member's starts
-record LocalReads(MemberClient member, IntSupplier starts, Random random, Evidence evidence) implements Workload {
+record LocalReads(MemberClient member, IntSupplier starts, Random random, Pace pace, Evidence evidence)
+        implements Workload {
     private static final int PAUSE_MILLIS = 30;
 
     @Override
@@ -23,7 +24,7 @@ record LocalReads(MemberClient member, IntSupplier starts, Random random, Eviden
             if (reply instanceof Reply.Answer answer && starts.getAsInt() == process) {
                 view.saw(process, key, answer);
             }
-            Thread.sleep(random.nextInt(PAUSE_MILLIS));
+            pace.pause(random.nextInt(PAUSE_MILLIS));
         }
     }
 }

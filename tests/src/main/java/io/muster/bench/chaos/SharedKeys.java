@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 /// A client that reads, writes, compares and deletes a few keys shared by all clients. It records every answer.
 ///
 /// @param number the client's number, which makes its values unique
-record SharedKeys(int number, KeyClient client, Random random, Evidence evidence) implements Workload {
+record SharedKeys(int number, KeyClient client, Random random, Pace pace, Evidence evidence) implements Workload {
     /// The number of these keys.
     static final int COUNT = 8;
 
@@ -54,7 +54,7 @@ record SharedKeys(int number, KeyClient client, Random random, Evidence evidence
                 outcome.effect().ifPresent(effect -> evidence.history()
                         .add(new Operation(number, at, invoked, Operation.OPEN, effect)));
             }
-            Thread.sleep(random.nextInt(LONGEST_PAUSE_MILLIS));
+            pace.pause(random.nextInt(LONGEST_PAUSE_MILLIS));
         }
     }
 

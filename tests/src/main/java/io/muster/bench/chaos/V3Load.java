@@ -36,6 +36,7 @@ public final class V3Load implements AutoCloseable {
     private final List<V3Member> members;
     private final Random seeds;
     private final Set<PlantedBug> plants;
+    private final Pace pace;
     private final Evidence run;
     private final Workloads starter;
     private final Workloads clients;
@@ -44,10 +45,11 @@ public final class V3Load implements AutoCloseable {
     private volatile @Nullable V3Evidence evidence;
 
     /// Starts the clients.
-    V3Load(List<String> urls, long seed, Set<PlantedBug> plants, Evidence run) {
+    V3Load(List<String> urls, long seed, Set<PlantedBug> plants, Pace pace, Evidence run) {
         this.members = urls.stream().map(V3Member::new).toList();
         this.seeds = new Random(seed + run.number());
         this.plants = plants;
+        this.pace = pace;
         this.run = run;
         this.starter = new Workloads(run.violations());
         this.clients = new Workloads(run.violations());
@@ -58,7 +60,11 @@ public final class V3Load implements AutoCloseable {
     /// Starts clients outside a chaos run.
     public static V3Load start(List<String> urls) {
         return new V3Load(
-                urls, 1, Set.of(), Evidence.begin(0, new Violations(), new OperationCounts(), new WrongClocks()));
+                urls,
+                1,
+                Set.of(),
+                new Pace(),
+                Evidence.begin(0, new Violations(), new OperationCounts(), new WrongClocks()));
     }
 
     /// Waits until the clients have written this many revisions.
@@ -188,7 +194,7 @@ public final class V3Load implements AutoCloseable {
                 if (call.response() != null) {
                     run.counts().acknowledgeV3(fault);
                 }
-                Thread.sleep(call.isUnknown() ? RETRY_MILLIS : random.nextInt(2 * pause));
+                pace.pause(call.isUnknown() ? RETRY_MILLIS : random.nextInt(2 * pause));
             }
         });
     }

@@ -9,20 +9,25 @@ import java.util.function.BooleanSupplier;
 /// first one with a delete that compares its index, so that each is taken once.
 ///
 /// @param number the client's number, which makes its values unique
-record WorkQueue(int number, MemberClient member, Random random, Evidence evidence) implements Workload {
+record WorkQueue(int number, MemberClient member, Random random, Pace pace, Evidence evidence) implements Workload {
     static final String FOLDER = Load.FOLDER + "/queue";
 
     private static final int PAUSE_MILLIS = 80;
+    // Each take lists the whole queue, so an unbounded one would dominate the load.
+    private static final int LONG_QUEUE = 30;
 
     @Override
     public void work(BooleanSupplier ending) throws InterruptedException {
+        int length = 0;
         for (long n = 0; !ending.getAsBoolean(); n++) {
-            if (random.nextInt(100) < 55) {
+            if (random.nextInt(100) < (length < LONG_QUEUE ? 55 : 10)) {
                 post("q" + number + "-" + n);
-            } else {
-                take();
+            } else if (member.get(FOLDER, "?sorted=true&quorum=true") instanceof Reply.Answer list && list.isDone()) {
+                JsonNode nodes = list.node().path("nodes");
+                length = nodes.size();
+                take(nodes.path(0));
             }
-            Thread.sleep(random.nextInt(PAUSE_MILLIS));
+            pace.pause(random.nextInt(PAUSE_MILLIS));
         }
     }
 
@@ -41,11 +46,7 @@ record WorkQueue(int number, MemberClient member, Random random, Evidence eviden
         }
     }
 
-    private void take() throws InterruptedException {
-        if (!(member.get(FOLDER, "?sorted=true&quorum=true") instanceof Reply.Answer list) || !list.isDone()) {
-            return;
-        }
-        JsonNode first = list.node().path("nodes").path(0);
+    private void take(JsonNode first) throws InterruptedException {
         if (first.isMissingNode()) {
             return;
         }
