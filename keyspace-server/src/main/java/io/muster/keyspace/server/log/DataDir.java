@@ -289,6 +289,11 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
+    public boolean hadLog() {
+        return LogLocation.hadLog(member);
+    }
+
+    @Override
     public Path wal() {
         return walDir != null ? walDir : member.resolve("wal");
     }

@@ -30,6 +30,11 @@ final class LogLocation {
         DataDir.write(member, STARTING, "");
     }
 
+    /// See [MemberPaths#hadLog].
+    static boolean hadLog(Path member) {
+        return Files.notExists(member.resolve(STARTING));
+    }
+
     /// Saves that the member has a durable log, and where.
     ///
     /// @param walDir null for the default location

@@ -174,7 +174,7 @@ final class LogReader {
     // The previous segment is kept until the next one has a record, and a snapshot never exists without a
     // log.
     private void checkIsNotAll(int others, long newestSequence) {
-        if (others == 0 && (snapshotIndex > 0 || newestSequence > 1)) {
+        if (others == 0 && (snapshotIndex > 0 || newestSequence > 1 || (newestSequence == 1 && files.hadLog()))) {
             throw new UnusableDataDir("the log in " + files.wal() + " is gone, though the member had one: mount its"
                     + " disk, name its directory with --wal-dir, or restore it; or remove the data directory and let"
                     + " the member join again");

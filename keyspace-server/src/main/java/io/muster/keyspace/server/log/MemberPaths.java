@@ -12,4 +12,7 @@ public interface MemberPaths {
 
     /// The directory of the snapshots.
     Path snap();
+
+    /// Whether the first record of the log is known to have been durable.
+    boolean hadLog();
 }

@@ -15,6 +15,11 @@ import java.util.List;
 record StorageCheck(MemberIdentity identity, Path wal, Path snap) implements MemberPaths {
     private static final int TRIES = 5;
 
+    @Override
+    public boolean hadLog() {
+        return LogLocation.hadLog(snap.resolveSibling(""));
+    }
+
     /// @throws UnusableDataDir when a start would reject the files
     void run() throws IOException {
         for (int left = TRIES; ; left--) {

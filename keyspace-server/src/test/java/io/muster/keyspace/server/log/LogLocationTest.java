@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,16 @@ class LogLocationTest {
         start(wal);
         Directories.empty(wal);
         assertRefused(wal, "the log in " + wal + " is gone");
+    }
+
+    @Test
+    void anEmptiedFirstSegmentIsRefused() throws IOException {
+        start(wal);
+        byte[] sound = Files.readAllBytes(wal.resolve(SEGMENT));
+        for (byte[] emptied : List.of(new byte[0], Arrays.copyOf(sound, 20), new byte[sound.length])) {
+            Files.write(wal.resolve(SEGMENT), emptied);
+            assertRefused(wal, "is gone, though the member had one");
+        }
     }
 
     @Test

@@ -92,6 +92,11 @@ public final class SimulatedFiles implements MemberFiles {
     public void logOpened() {}
 
     @Override
+    public boolean hadLog() {
+        return false;
+    }
+
+    @Override
     public void close() {}
 
     @Override
