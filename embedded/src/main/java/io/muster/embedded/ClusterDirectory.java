@@ -115,8 +115,10 @@ final class ClusterDirectory implements AutoCloseable {
                         .filter(member -> member.id() == identity.memberId())
                         .findFirst())
                 .map(member -> URI.create(member.peerUrls().getFirst()))
-                .orElseThrow(() ->
-                        new MusterException(dataDir + " contains no member; restore it, or choose another directory"));
+                .orElseThrow(
+                        () -> new MusterException(
+                                dataDir
+                                        + " contains no member; restore it, wait if another process is creating it, or choose another directory"));
         if (!PortLease.HOST.equals(peer.getHost()) || !scheme.equals(peer.getScheme())) {
             throw new MusterException("the member in " + dataDir + " has the peer URL " + peer + ", not one at "
                     + scheme + "://" + PortLease.HOST + "; use its original peer TLS flags, or run etcdctl readdress");

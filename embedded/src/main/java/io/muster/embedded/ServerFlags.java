@@ -63,6 +63,8 @@ record ServerFlags(Map<String, String> values) {
     /// The complete configuration. The environment's `ETCD_*` variables are meant for other servers.
     ServerConfig config(Seat seat, List<Seat> all) {
         values.keySet().forEach(this::requireTlsFor);
+        checkClientCertificates("");
+        checkClientCertificates("peer-");
         checkClientUrls("listen-client-urls");
         checkClientUrls("listen-client-http-urls");
         Map<String, String> line = new LinkedHashMap<>(values);
@@ -93,6 +95,20 @@ record ServerFlags(Map<String, String> values) {
         if (NEEDS_TLS.matcher(name).matches() && isSet(name) && !hasTls(side)) {
             throw new IllegalArgumentException(
                     "--" + name + " has no effect without TLS; set --" + side + "cert-file and --" + side + "key-file");
+        }
+    }
+
+    // The server only warns, and the host may have no logging backend.
+    private void checkClientCertificates(String side) {
+        String ca = side + "trusted-ca-file";
+        String auth = side + "client-cert-auth";
+        if (isSet(ca) && !values.containsKey(auth) && !isSet("compat")) {
+            throw new IllegalArgumentException(
+                    "--" + ca + " alone may admit clients without a certificate; set --" + auth + " or --compat=3.5");
+        }
+        if (isSet(auth) && !isSet(ca) && !isSet(side + "ca-file")) {
+            throw new IllegalArgumentException(
+                    "--" + auth + " alone admits certificates of any public CA; set --" + ca);
         }
     }
 

@@ -127,6 +127,15 @@ class MusterClusterTest {
         assertArrayEquals(new String[0], directory.toFile().list());
     }
 
+    @ParameterizedTest
+    @CsvSource({"--trusted-ca-file=ca.crt, set --client-cert-auth", "--client-cert-auth, set --trusted-ca-file"})
+    void incompleteMutualTlsIsRefused(String flag, String message) {
+        assertFails(
+                IllegalArgumentException.class,
+                message,
+                MusterCluster.builder().tls().flags(flag)::start);
+    }
+
     @Test
     void tlsKeepsTheKeysOfTheUser() throws IOException {
         Path key = Files.createDirectory(directory.resolve("tls")).resolve("key.pem");
