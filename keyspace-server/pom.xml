@@ -13,6 +13,11 @@
   <artifactId>keyspace-server</artifactId>
   <description>One Raft member and its v2 and v3 APIs.</description>
 
+  <properties>
+    <!-- all other modules wait for this one, and its cluster tests often wait for timeouts -->
+    <unit.forks>3</unit.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
