@@ -21,7 +21,8 @@ public final class Soak {
 
     public static void main(String[] args) throws IOException {
         try {
-            System.exit(run(new BenchOptions(args, "--minutes=N", "--image=FOLDER", BenchOptions.DIRECTORY)) ? 0 : 1);
+            var options = new BenchOptions(args, "--minutes=N", "--rate=N", "--image=FOLDER", BenchOptions.DIRECTORY);
+            System.exit(run(options) ? 0 : 1);
         } catch (IllegalArgumentException | IllegalStateException e) {
             System.err.println(e.getMessage());
             System.exit(1);
@@ -35,6 +36,7 @@ public final class Soak {
 
     private static boolean run(BenchOptions options) throws IOException {
         long minutes = options.number("--minutes", 45, 1, 10_000);
+        long rate = options.number("--rate", 3000, 10, 1_000_000);
         Image image = options.text("--image")
                 .map(folder -> new Image(Path.of(folder).toAbsolutePath()))
                 .orElseGet(Image::current);
@@ -43,7 +45,7 @@ public final class Soak {
         List<Double> disk = new ArrayList<>();
         try (var store =
                 SizedStore.start(List.of(image.program("keyspace-server").toString()), folder, 3)) {
-            SoakLoad load = new SoakLoad(store);
+            SoakLoad load = new SoakLoad(store, rate);
             System.out.println("minute   RSS, MB  disk, MB    requests    failed      events");
             for (int minute = 1; minute <= minutes; minute++) {
                 for (int i = 0; i < SAMPLES_A_MINUTE; i++) {

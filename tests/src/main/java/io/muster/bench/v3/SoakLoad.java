@@ -24,11 +24,11 @@ import java.util.stream.Stream;
 final class SoakLoad {
     private static final int KEYS = 100_000;
     private static final int CLIENTS = 32;
-    private static final int REQUESTS_A_SECOND = 3000;
     private static final int WATCHES = 256;
     private static final int LEASE_SECONDS = 5;
 
     private final SizedStore store;
+    private final long requestsPerSecond;
     private final KeySet small = new KeySet(KEYS, 256);
     private final KeySet large = new KeySet(KEYS, 2000);
     private long lastLease;
@@ -38,8 +38,9 @@ final class SoakLoad {
     private long failed;
     private long events;
 
-    SoakLoad(SizedStore store) throws IOException {
+    SoakLoad(SizedStore store, long requestsPerSecond) throws IOException {
         this.store = store;
+        this.requestsPerSecond = requestsPerSecond;
         large.fill(store.leaderUrl(), _ -> {});
     }
 
@@ -51,7 +52,7 @@ final class SoakLoad {
         var watching = CompletableFuture.supplyAsync(() -> watch(url, end));
         List<Supplier<Load.Client>> kinds = List.of(small::putter, large::putter, small::reader, this::leaseHolder);
         int[] clients = {0};
-        long[] left = {length.toSeconds() * REQUESTS_A_SECOND};
+        long[] left = {length.toSeconds() * requestsPerSecond};
         Load.Result result = Load.run(
                 url,
                 CLIENTS,
