@@ -102,9 +102,9 @@ record ServerFlags(Map<String, String> values) {
     private void checkClientCertificates(String side) {
         String ca = side + "trusted-ca-file";
         String auth = side + "client-cert-auth";
-        if (isSet(ca) && !values.containsKey(auth) && !isSet("compat")) {
+        if (isSet(ca) && !values.containsKey(auth) && !isSet(side + "ca-file")) {
             throw new IllegalArgumentException(
-                    "--" + ca + " alone may admit clients without a certificate; set --" + auth + " or --compat=3.5");
+                    "--" + ca + " alone may admit clients without a certificate; set --" + auth);
         }
         if (isSet(auth) && !isSet(ca) && !isSet(side + "ca-file")) {
             throw new IllegalArgumentException(

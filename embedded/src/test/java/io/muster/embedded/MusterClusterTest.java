@@ -133,7 +133,7 @@ class MusterClusterTest {
         assertFails(
                 IllegalArgumentException.class,
                 message,
-                MusterCluster.builder().tls().flags(flag)::start);
+                MusterCluster.builder().tls().flags(flag, "--compat=3.5")::start);
     }
 
     @Test

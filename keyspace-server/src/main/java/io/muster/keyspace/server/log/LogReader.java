@@ -95,7 +95,12 @@ final class LogReader {
             long sequence = sequenceOf(path);
             if (sequence == newestSequence) {
                 OpenFile file = disk.open(path);
-                tail = new Tail(file, sequence, replay(path, scan(path, file, true), sequence));
+                try {
+                    tail = new Tail(file, sequence, replay(path, scan(path, file, true), sequence));
+                } catch (UnusableDataDir e) {
+                    file.close();
+                    throw e;
+                }
             } else {
                 releaseCommitted();
                 try (OpenFile file = disk.open(path)) {

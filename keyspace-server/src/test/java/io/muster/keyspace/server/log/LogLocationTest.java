@@ -148,6 +148,9 @@ class LogLocationTest {
             storage.log().append(new LogRecord.Vote(term + 1, 7));
             storage.log().flush();
             return term;
+        } catch (UnusableDataDir e) {
+            opened.close();
+            throw e;
         }
     }
 
