@@ -55,7 +55,7 @@
     <it.tags>any()|none()</it.tags>
     <!-- test JVMs that run at once, per module -->
     <unit.forks>2</unit.forks>
-    <it.forks>4</it.forks>
+    <it.forks>3</it.forks>
     <!-- most test JVMs exit before the optimizing compiler pays off -->
     <unit.jit>-XX:TieredStopAtLevel=1</unit.jit>
     <maven.compiler.release>${jdk}</maven.compiler.release>
