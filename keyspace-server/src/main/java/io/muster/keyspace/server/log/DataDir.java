@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 /// member/lacking    present while the log lacks entries that the other members had
 /// member/starting   present until the first log file exists
 /// member/wal-dir    the directory of the log, if it is kept elsewhere
+/// member/wal-end    where the log ended at the last clean stop
 /// member/wal/       the write-ahead log, unless it is kept elsewhere
 /// member/snap/      snapshots of the keyspace
 /// member/v3/        the v3 store, once it is used
@@ -291,6 +292,19 @@ public final class DataDir implements MemberFiles {
     @Override
     public boolean hadLog() {
         return LogLocation.hadLog(member);
+    }
+
+    @Override
+    public LogEnd logEnd() throws IOException {
+        return LogEnd.read(member.resolve(LogEnd.FILE));
+    }
+
+    @Override
+    public void saveLogEnd(LogEnd end) throws IOException {
+        // After a second close, the directory may belong to another member.
+        if (lock.isOpen()) {
+            end.save(member);
+        }
     }
 
     @Override

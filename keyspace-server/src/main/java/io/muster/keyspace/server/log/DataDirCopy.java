@@ -34,6 +34,7 @@ public final class DataDirCopy {
         FilePermissions.makeDirectory(member);
         Path identity = member.resolve("identity");
         copyFile(MemberDir.identity(dataDir).orElse(MemberDir.in(dataDir).resolve("identity")), identity);
+        LogEnd.read(MemberDir.find(dataDir, LogEnd.FILE)).save(member);
         copyFiles(MemberDir.find(dataDir, "snap"), ".snap", member.resolve("snap"));
         // In this order, the v3 store is neither behind the snapshots nor ahead of the log.
         try (OpenTree v3 = new OpenTree(MemberDir.find(dataDir, "snap").resolveSibling("v3"))) {

@@ -20,6 +20,7 @@ final class LogReader {
 
     private final MemberPaths files;
     private final Disk disk;
+    private final LogEnd savedEnd;
     private final List<LogRecord.Entry> entries = new ArrayList<>();
     private final List<ClosedSegment> closed = new ArrayList<>();
     private final EntryIndex index;
@@ -35,8 +36,9 @@ final class LogReader {
     // For one segment. Not on the heap, which the entries may nearly fill already.
     private ByteBuffer buffer = ByteBuffer.allocate(0);
 
-    private LogReader(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) {
+    private LogReader(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) throws IOException {
         this.files = files;
+        this.savedEnd = files.logEnd();
         this.disk = disk;
         this.index = new EntryIndex(snapshotIndex);
         this.entriesAfter = snapshotIndex;
@@ -85,6 +87,8 @@ final class LogReader {
         long newestSequence = paths.isEmpty() ? 0 : sequenceOf(paths.getLast());
         if (paths.isEmpty()) {
             checkIsNotAll(0, 0);
+        } else if (newestSequence < savedEnd.sequence()) {
+            throw savedEnd.notReached(directory, "is missing");
         } else if (removeIfEmpty(paths)) {
             paths = paths.subList(0, paths.size() - 1);
         }
@@ -202,6 +206,9 @@ final class LogReader {
         ByteBuffer bytes = buffer.clear().limit(size);
         file.read(bytes, 0);
         SegmentScan scan = SegmentScan.read(path, bytes.flip(), last, snapshotIndex);
+        if (sequenceOf(path) == savedEnd.sequence() && scan.end() < savedEnd.offset()) {
+            throw savedEnd.notReached(files.wal(), "is truncated or damaged at offset " + scan.end());
+        }
         if (last && !scan.records().isEmpty()) {
             makeDurable(path, file, bytes, scan);
         }

@@ -26,7 +26,16 @@ public final class MemberDir {
     private static final String IDENTITY = "identity";
     private static final String MOVING = "identity.moving";
     private static final List<String> CONTENTS = List.of(
-            "wal", "snap", "checksums", "condemned", "lacking", "history", "wal-dir", "v3", PendingAddresses.FILE);
+            "wal",
+            "snap",
+            "checksums",
+            "condemned",
+            "lacking",
+            "history",
+            "wal-dir",
+            "v3",
+            LogEnd.FILE,
+            PendingAddresses.FILE);
 
     private MemberDir() {}
 

@@ -54,6 +54,8 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
     /// Saves that the log exists, so that no later start mistakes a missing log for a new one.
     void logOpened() throws IOException;
 
+    void saveLogEnd(LogEnd end) throws IOException;
+
     @Override
     void close();
 }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.log;
 
+import java.io.IOException;
 import java.nio.file.Path;
 
 /// What a reader of a member's log and snapshots needs to know.
@@ -15,4 +16,7 @@ public interface MemberPaths {
 
     /// Whether the first record of the log is known to have been durable.
     boolean hadLog();
+
+    /// Where the log ended at the last clean stop.
+    LogEnd logEnd() throws IOException;
 }

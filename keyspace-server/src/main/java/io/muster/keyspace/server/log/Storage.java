@@ -301,6 +301,7 @@ public final class Storage implements AutoCloseable {
     public void close() {
         try {
             log.close();
+            files.saveLogEnd(log.durableEnd());
         } catch (IOException e) {
             LOG.warn("cannot close the log in {}: {}", files.wal(), Reason.of(e));
         }

@@ -20,6 +20,11 @@ record StorageCheck(MemberIdentity identity, Path wal, Path snap) implements Mem
         return LogLocation.hadLog(snap.resolveSibling(""));
     }
 
+    @Override
+    public LogEnd logEnd() throws IOException {
+        return LogEnd.read(snap.resolveSibling(LogEnd.FILE));
+    }
+
     /// @throws UnusableDataDir when a start would reject the files
     void run() throws IOException {
         for (int left = TRIES; ; left--) {

@@ -52,6 +52,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private long highestIndex;
     private LogRecord.Vote vote;
     private volatile boolean full;
+    private volatile LogEnd durableEnd = LogEnd.UNKNOWN;
     private ByteBuffer batch = ByteBuffer.allocateDirect(USUAL_BATCH);
 
     /// A full segment.
@@ -78,6 +79,7 @@ public final class WriteAheadLog implements AutoCloseable {
             this.file = tail.file();
             this.capacity = (int) file.size();
             this.position = tail.end();
+            this.durableEnd = new LogEnd(sequence, position);
         } else {
             this.sequence = contents.nextSequence();
             this.path = segmentPath(sequence);
@@ -91,6 +93,10 @@ public final class WriteAheadLog implements AutoCloseable {
     /// The directory of the segments.
     public Path directory() {
         return directory;
+    }
+
+    LogEnd durableEnd() {
+        return durableEnd;
     }
 
     /// The member's term, and its vote in that term.
@@ -163,6 +169,7 @@ public final class WriteAheadLog implements AutoCloseable {
         file.write(batch.flip(), position);
         file.force();
         position += size;
+        durableEnd = new LogEnd(sequence, position);
         entries.flushed();
         if (justClosed != null) {
             synchronized (closed) {

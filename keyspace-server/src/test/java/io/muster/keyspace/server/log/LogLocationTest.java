@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.log;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -64,8 +65,51 @@ class LogLocationTest {
     }
 
     @Test
-    void anEmptiedFirstSegmentIsRefused() throws IOException {
+    void aShortenedSegmentIsRefusedUntilTheLossIsAccepted() throws IOException {
         start(wal);
+        Path end = data.resolve("member/wal-end");
+        int afterFirstVote = LogEnd.read(end).offset();
+        start(wal);
+        byte[] sound = Files.readAllBytes(wal.resolve(SEGMENT));
+        for (int length : List.of(0, afterFirstVote, afterFirstVote + 12)) {
+            byte[] shortened = Arrays.copyOf(sound, length);
+            Files.write(wal.resolve(SEGMENT), shortened);
+            assertRefused(wal, SEGMENT + " is truncated");
+            assertArrayEquals(shortened, Files.readAllBytes(wal.resolve(SEGMENT)));
+        }
+        Files.delete(end);
+        assertEquals(1, start(wal));
+        assertEquals(2, start(wal));
+    }
+
+    @Test
+    void aMissingNewestSegmentIsRefused() throws IOException {
+        try (Storage storage = Storage.open(
+                DataDir.open(data, wal, SELF), new FileDisk(), new SegmentSizes(4096, 8192), Retention.DEFAULT)) {
+            storage.log().append(new LogRecord.Entry(1, 1, new byte[5000]));
+            storage.log().flush();
+        }
+        Files.delete(wal.resolve("0000000000000002.log"));
+        assertRefused(wal, "0000000000000002.log is missing");
+    }
+
+    /// A crash, or a release that does not know the file, leaves the previous one.
+    @Test
+    void anOutdatedEndIsAcceptedAndADamagedOneIsNamed() throws IOException {
+        start(wal);
+        Path end = data.resolve("member/wal-end");
+        String outdated = Files.readString(end);
+        start(wal);
+        Files.writeString(end, "");
+        assertRefused(wal, end + " is damaged");
+        Files.writeString(end, outdated);
+        assertEquals(2, start(wal));
+    }
+
+    @Test
+    void anEmptiedFirstSegmentIsRefusedAlsoAfterACrash() throws IOException {
+        start(wal);
+        Files.delete(data.resolve("member/wal-end"));
         byte[] sound = Files.readAllBytes(wal.resolve(SEGMENT));
         for (byte[] emptied : List.of(new byte[0], Arrays.copyOf(sound, 20), new byte[sound.length])) {
             Files.write(wal.resolve(SEGMENT), emptied);

@@ -14,6 +14,7 @@ public final class SimulatedFiles implements MemberFiles {
     private @Nullable String condemned;
     private @Nullable History history;
     private boolean lacking;
+    private LogEnd logEnd = LogEnd.UNKNOWN;
 
     public SimulatedFiles(Path directory) {
         this.directory = directory;
@@ -94,6 +95,16 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public boolean hadLog() {
         return false;
+    }
+
+    @Override
+    public LogEnd logEnd() {
+        return logEnd;
+    }
+
+    @Override
+    public void saveLogEnd(LogEnd end) {
+        logEnd = end;
     }
 
     @Override

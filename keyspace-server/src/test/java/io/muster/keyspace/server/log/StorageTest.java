@@ -98,6 +98,7 @@ class StorageTest {
             append(storage, 3, 3);
             storage.log().flush();
         }
+        Files.delete(root.resolve("member/wal-end"));
         // the last batch reached the disk in part only
         overwrite(segments().getLast(), endOf(segments().getLast()) - 16, (byte) 0x55);
         try (Storage storage = open()) {
