@@ -10,14 +10,23 @@ public final class StopSignal {
     // Less than the ten seconds after which service managers kill a process.
     private static final Duration CLOSING_MAX = Duration.ofSeconds(9);
 
+    private static volatile boolean signaled;
+
     private StopSignal() {}
 
     /// Runs the body of a `main` method, and exits with its result unless a signal has ended it.
     public static void runAndExit(IntSupplier server) {
         StandardOutput output = StandardOutput.install(true);
         Runnable withdraw = interruptsThisThread();
-        int exitCode = server.getAsInt();
-        if (!Thread.currentThread().isInterrupted()) {
+        int exitCode;
+        try {
+            exitCode = server.getAsInt();
+        } catch (RuntimeException | Error e) {
+            // Otherwise the shutdown hook would exit with 0, or other threads would keep the process alive.
+            e.printStackTrace();
+            exitCode = 1;
+        }
+        if (!signaled) {
             withdraw.run();
             System.exit(output.exitCode(exitCode));
         }
@@ -34,6 +43,7 @@ public final class StopSignal {
     }
 
     private static void end(Thread serving) {
+        signaled = true;
         LoggerFactory.getLogger(StopSignal.class).info("received a signal to stop, shutting down...");
         serving.interrupt();
         try {

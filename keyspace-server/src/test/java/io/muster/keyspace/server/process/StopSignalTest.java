@@ -1,0 +1,31 @@
+package io.muster.keyspace.server.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class StopSignalTest {
+    static final class FailingServer {
+        public static void main(String[] arguments) {
+            StopSignal.runAndExit(() -> {
+                throw new IllegalStateException("unexpected fault");
+            });
+        }
+    }
+
+    @Test
+    void anUnexpectedExceptionExitsWithOne() throws Exception {
+        Process server = new ProcessBuilder(
+                        System.getProperty("java.home") + "/bin/java",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        FailingServer.class.getName())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(server.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(1, server.waitFor(), output);
+        assertTrue(output.contains("unexpected fault"), output);
+    }
+}
