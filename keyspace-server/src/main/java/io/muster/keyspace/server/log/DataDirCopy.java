@@ -28,6 +28,19 @@ public final class DataDirCopy {
         makeOfHome(home, home.equals(dataDir) ? walDir : TakenOverDir.log(walDir), to, withV3);
     }
 
+    /// Changes an error about a temporary copy to name the original files, which the operator can repair.
+    public static UnusableDataDir aboutOriginal(UnusableDataDir error, Path dataDir, @Nullable Path walDir, Path copy) {
+        Path home = TakenOverDir.home(dataDir);
+        Path log = home.equals(dataDir) ? walDir : TakenOverDir.log(walDir);
+        Path copied = MemberDir.in(copy);
+        String message = String.valueOf(error.getMessage())
+                .replace(copied.resolve("wal") + "/", (log != null ? log : MemberDir.find(home, "wal")) + "/")
+                .replace(
+                        copied.toString(),
+                        MemberDir.find(home, "snap").resolveSibling("").toString());
+        return new UnusableDataDir(message, error);
+    }
+
     private static void makeOfHome(Path dataDir, @Nullable Path walDir, Path to, boolean withV3) throws IOException {
         LogLocation.check(dataDir, walDir, new FileDisk());
         Path member = MemberDir.in(to);

@@ -37,10 +37,10 @@ public record LogEnd(long sequence, int offset) {
     /// The error for a WAL that ends before this position.
     ///
     /// @param fault what is wrong with the segment
-    UnusableDataDir notReached(Path wal, String fault) {
-        return new UnusableDataDir("log file " + wal.resolve(WriteAheadLog.segmentName(sequence)) + " " + fault
-                + ", but it had " + offset + " bytes of records when the member stopped; restore it, or remove the data"
-                + " directory and let the member join again; if no other copy of the data exists, delete the member's"
-                + " file " + FILE + " to continue without the lost writes");
+    UnusableDataDir notReached(MemberPaths files, String fault) {
+        return new UnusableDataDir("log file " + files.wal().resolve(WriteAheadLog.segmentName(sequence)) + " " + fault
+                + ", but it had " + offset + " bytes of records when the member stopped; restore it"
+                + UnusableDataDir.OR_REJOIN + ". To skip this check and give up the missing writes, delete "
+                + files.snap().resolveSibling(FILE));
     }
 }

@@ -71,7 +71,7 @@ final class LogLocation {
                     : walDir != null ? walDir : MemberDir.in(dataDir).resolve("wal");
             throw new UnusableDataDir("the log in " + missing + " is gone, though the member had one"
                     + saved.map(path -> " in " + path).orElse("") + ": mount its disk, name its directory with"
-                    + " --wal-dir, or restore it; or remove the data directory and let the member join again");
+                    + " --wal-dir, or restore it" + UnusableDataDir.OR_REJOIN);
         }
         if (known.isPresent() && (found.isEmpty() || isOutdated(found.get(), known.get()))) {
             throw new UnusableDataDir("the log of " + dataDir + " is in " + last + ", and "

@@ -88,7 +88,7 @@ final class LogReader {
         if (paths.isEmpty()) {
             checkIsNotAll(0, 0);
         } else if (newestSequence < savedEnd.sequence()) {
-            throw savedEnd.notReached(directory, "is missing");
+            throw savedEnd.notReached(files, "is missing");
         } else if (removeIfEmpty(paths)) {
             paths = paths.subList(0, paths.size() - 1);
         }
@@ -185,16 +185,14 @@ final class LogReader {
     private void checkIsNotAll(int others, long newestSequence) {
         if (others == 0 && (snapshotIndex > 0 || newestSequence > 1 || (newestSequence == 1 && files.hadLog()))) {
             throw new UnusableDataDir("the log in " + files.wal() + " is gone, though the member had one: mount its"
-                    + " disk, name its directory with --wal-dir, or restore it; or remove the data directory and let"
-                    + " the member join again");
+                    + " disk, name its directory with --wal-dir, or restore it" + UnusableDataDir.OR_REJOIN);
         }
     }
 
     private void checkIsNext(Path path, long newerSequence) {
         if (sequenceOf(path) != newerSequence - 1) {
             throw new UnusableDataDir("log file " + files.wal().resolve(WriteAheadLog.segmentName(newerSequence - 1))
-                    + " is missing, but older ones exist; restore it, or remove the data directory and let the"
-                    + " member join again");
+                    + " is missing, but older ones exist; restore it" + UnusableDataDir.OR_REJOIN);
         }
     }
 
@@ -207,7 +205,7 @@ final class LogReader {
         file.read(bytes, 0);
         SegmentScan scan = SegmentScan.read(path, bytes.flip(), last, snapshotIndex);
         if (sequenceOf(path) == savedEnd.sequence() && scan.end() < savedEnd.offset()) {
-            throw savedEnd.notReached(files.wal(), "is truncated or damaged at offset " + scan.end());
+            throw savedEnd.notReached(files, "is truncated or damaged at offset " + scan.end());
         }
         if (last && !scan.records().isEmpty()) {
             makeDurable(path, file, bytes, scan);
@@ -232,8 +230,8 @@ final class LogReader {
     // Returns the position after the last record.
     private int replay(Path path, SegmentScan scan, long sequence) {
         if (scan.records().isEmpty() || !(scan.records().getFirst() instanceof LogRecord.Head head)) {
-            throw new UnusableDataDir("log file " + path + " has an invalid header; restore it, or remove the data"
-                    + " directory and let the member join again");
+            throw new UnusableDataDir(
+                    "log file " + path + " has an invalid header; restore it" + UnusableDataDir.OR_REJOIN);
         }
         checkHead(path, head, sequence);
         for (int i = 1; i < scan.records().size(); i++) {
@@ -272,7 +270,7 @@ final class LogReader {
     private void append(Path path, LogRecord.Entry entry) {
         if (begun && entry.index() != lastIndex + 1) {
             throw new UnusableDataDir("log file " + path + " has entry " + entry.index() + " right after entry "
-                    + lastIndex + "; restore the log, or remove the data directory and let the member join again");
+                    + lastIndex + "; restore the log" + UnusableDataDir.OR_REJOIN);
         }
         begun = true;
         lastIndex = entry.index();
@@ -293,7 +291,7 @@ final class LogReader {
         if (index > snapshotIndex) {
             throw new UnusableDataDir("log file " + path + " continues from a snapshot at entry " + index
                     + " that is missing or damaged in " + files.snap()
-                    + "; restore it, or remove the data directory and let the member join again");
+                    + "; restore it" + UnusableDataDir.OR_REJOIN);
         }
         // The next record need not be the following entry: some kept entries may be in a segment that is not
         // read.
@@ -305,7 +303,7 @@ final class LogReader {
         if (!entries.isEmpty() && entries.getFirst().index() != entriesAfter + 1) {
             throw new UnusableDataDir("the log in " + directory + " begins with entry "
                     + entries.getFirst().index() + ", but the newest sound snapshot ends with entry " + snapshotIndex
-                    + "; restore what is missing, or remove the data directory and let the member join again");
+                    + "; restore what is missing" + UnusableDataDir.OR_REJOIN);
         }
     }
 

@@ -28,7 +28,8 @@ record SegmentScan(List<LogRecord> records, List<Integer> ends, int lastBatch, i
         int position = 0;
         int lastBatch = 0;
         Placed placed = RecordCodec.read(segment, position);
-        while (placed != null) {
+        // A truncated file may end in the padding of a record.
+        while (placed != null && placed.end() <= segment.limit()) {
             records.add(
                     placed.record() instanceof LogRecord.Entry entry && entry.index() <= snapshotIndex
                             ? new LogRecord.Entry(entry.index(), entry.term(), NO_PAYLOAD)
@@ -42,7 +43,7 @@ record SegmentScan(List<LogRecord> records, List<Integer> ends, int lastBatch, i
         if (!clean && (!last || forcedLater(segment, position))) {
             throw new UnusableDataDir("log file " + file + " is damaged at offset " + position
                     + ": the record there does not match its checksum, and it had been written in full;"
-                    + " restore the file, or remove the data directory and let the member join again");
+                    + " restore the file" + UnusableDataDir.OR_REJOIN);
         }
         return new SegmentScan(records, ends, lastBatch, position, !clean);
     }

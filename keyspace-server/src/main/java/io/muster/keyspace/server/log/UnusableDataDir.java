@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 /// The failure to start a member from a data directory. Its message is one line for the operator: the
 /// problem, the place and the remedy.
 public final class UnusableDataDir extends RuntimeException {
+    /// The second remedy for a damaged WAL, after restoring it.
+    static final String OR_REJOIN =
+            "; or, if other members have the data, start this one with --join and empty data and WAL directories";
+
     private static final long serialVersionUID = 1L;
 
     public UnusableDataDir(String message) {

@@ -95,7 +95,8 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
         Optional<EtcdOrigin> origin = EtcdOrigin.of(data);
         List<Backup> taken = new ArrayList<>();
         for (int left = TRIES; ; left--) {
-            try (Scratch copy = Scratch.in(room)) {
+            Scratch copy = Scratch.in(room);
+            try (copy) {
                 DataDirCopy.make(dataDir, walDir, copy.directory(), target != null);
                 if (target == null) {
                     return of(dataDir, member, StoredState.read(copy.directory(), identity), origin);
@@ -113,6 +114,9 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
             } catch (IOException | UnusableDataDir e) {
                 // a running member may have changed its files during the copy
                 if (left == 1 || !taken.isEmpty()) {
+                    if (e instanceof UnusableDataDir damage) {
+                        throw DataDirCopy.aboutOriginal(damage, dataDir, walDir, copy.directory());
+                    }
                     throw e;
                 }
             }

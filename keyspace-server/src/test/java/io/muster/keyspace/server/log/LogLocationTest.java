@@ -74,7 +74,8 @@ class LogLocationTest {
         for (int length : List.of(0, afterFirstVote, afterFirstVote + 12)) {
             byte[] shortened = Arrays.copyOf(sound, length);
             Files.write(wal.resolve(SEGMENT), shortened);
-            assertRefused(wal, SEGMENT + " is truncated");
+            assertRefused(wal, wal.resolve(SEGMENT) + " is truncated");
+            assertRefused(wal, "delete " + end);
             assertArrayEquals(shortened, Files.readAllBytes(wal.resolve(SEGMENT)));
         }
         Files.delete(end);

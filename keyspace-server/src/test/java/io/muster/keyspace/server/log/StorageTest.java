@@ -112,6 +112,24 @@ class StorageTest {
     }
 
     @Test
+    void aFileThatEndsInThePaddingOfARecordIsCut() throws IOException {
+        try (Storage storage = open()) {
+            append(storage, 1, 2);
+            storage.log().flush();
+        }
+        Path segment = segments().getLast();
+        Files.write(segment, Arrays.copyOf(Files.readAllBytes(segment), endOf(segment) - 1));
+        Files.delete(root.resolve("member/wal-end"));
+        try (Storage storage = open()) {
+            append(storage, 2, 3);
+            storage.log().flush();
+        }
+        try (Storage storage = open()) {
+            assertEquals(List.of("e1", "e2", "e3"), texts(storage));
+        }
+    }
+
+    @Test
     void damageToWhatWasForcedIsRefusedByFileAndOffset() throws IOException {
         try (Storage storage = open()) {
             for (int i = 1; i <= 3; i++) {
