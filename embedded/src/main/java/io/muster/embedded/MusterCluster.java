@@ -45,7 +45,7 @@ public final class MusterCluster implements AutoCloseable {
         return new Builder();
     }
 
-    /// {@return all members that the builder started, including stopped ones, from `m1` on}
+    /// {@return the members from `m1` on, including stopped ones, except those removed before the cluster was started}
     public List<MusterMember> members() {
         return List.copyOf(members);
     }
@@ -123,6 +123,16 @@ public final class MusterCluster implements AutoCloseable {
             MusterException first = failures.removeFirst();
             failures.forEach(first::addSuppressed);
             throw first;
+        }
+    }
+
+    // A member that was removed in an earlier run learns that from the others, and stops during the start.
+    private void dropRemovedMembers() {
+        for (MusterMember member : members) {
+            if (!member.isRunning()) {
+                member.close();
+                members.remove(member);
+            }
         }
     }
 
@@ -241,6 +251,7 @@ public final class MusterCluster implements AutoCloseable {
                 try {
                     configure(cluster).forEach(config -> cluster.members.add(new MusterMember(config)));
                     cluster.awaitReady();
+                    cluster.dropRemovedMembers();
                     return cluster;
                 } catch (IOException | UnusableTls | RuntimeException | Error e) {
                     try {

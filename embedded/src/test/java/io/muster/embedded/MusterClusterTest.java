@@ -66,6 +66,24 @@ class MusterClusterTest {
     }
 
     @Test
+    void theNextStartOmitsARemovedMember() {
+        MusterCluster.Builder builder = MusterCluster.builder().members(3).directory(directory);
+        try (MusterCluster cluster = builder.start()) {
+            MusterMember removed = cluster.members().get(1);
+            Eventually.await("the removal", () -> {
+                Requests.tryRemove(removed);
+                return !removed.isRunning();
+            });
+        }
+        try (MusterCluster cluster = builder.start()) {
+            assertEquals(
+                    List.of("m1", "m3"),
+                    cluster.members().stream().map(MusterMember::name).toList());
+            cluster.members().forEach(member -> Requests.put(member, "served"));
+        }
+    }
+
+    @Test
     void aDirectoryKeepsDataAndPorts() {
         MusterCluster.Builder builder = MusterCluster.builder().members(2).directory(directory);
         List<URI> urls;

@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.grpc.client.V3Channel;
+import io.muster.grpc.v3.MemberRemoveRequest;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.keyspace.server.log.DataDir;
 import java.time.Duration;
 
 /// v3 requests to a member, each on a new connection.
@@ -38,6 +40,12 @@ final class Requests {
                                 .build(),
                         Duration.ofSeconds(60)));
         return ((RangeResponse) reply.message()).getKvs(0).getValue().toStringUtf8();
+    }
+
+    /// Asks a member to remove itself. It may refuse until all members have been connected for a while.
+    static void tryRemove(MusterMember member) {
+        long id = DataDir.inspect(member.dataDirectory()).orElseThrow().memberId();
+        var _ = call(member, MemberRemoveRequest.newBuilder().setID(id).build(), Duration.ofSeconds(5));
     }
 
     private static V3Channel.Reply call(MusterMember member, Message request, Duration timeout) {
