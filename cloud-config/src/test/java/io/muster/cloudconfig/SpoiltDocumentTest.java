@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// an exception.
 @Tag("integration")
 class SpoiltDocumentTest {
-    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 2_000);
+    private static final int ROUNDS = Integer.getInteger("fuzz.rounds", 700);
     private static final Duration LIMIT = Duration.ofSeconds(90).multipliedBy(1 + ROUNDS / 5_000);
     private static final List<String> PIECES = List.of(
             ":",

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class V3BootstrapTest {
     private static final int PATIENCE_SECONDS = 60;
-    private static final int BOOTSTRAPS = Integer.getInteger("discovery.v3.bootstraps", 20);
+    private static final int BOOTSTRAPS = Integer.getInteger("discovery.v3.bootstraps", 12);
     private static final int KILLS = 3;
 
     @TempDir

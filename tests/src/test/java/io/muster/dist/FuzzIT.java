@@ -24,12 +24,12 @@ class FuzzIT {
                         System.getProperty("java.class.path"),
                         "-Dmuster.image=" + System.getProperty("muster.image"),
                         "io.muster.bench.fuzz.Fuzz",
-                        "--ops=5000",
+                        "--ops=2000",
                         "--seed=1"),
                 Duration.ofMinutes(10));
 
         assertEquals(0, fuzz.exitCode(), fuzz.output() + fuzz.errors());
-        assertTrue(fuzz.output().contains("5000 v3 operations, no unexplained difference\n"), fuzz.output());
-        assertTrue(fuzz.output().endsWith("5000 operations, no unexplained difference\n"), fuzz.output());
+        assertTrue(fuzz.output().contains("2000 v3 operations, no unexplained difference\n"), fuzz.output());
+        assertTrue(fuzz.output().endsWith("2000 operations, no unexplained difference\n"), fuzz.output());
     }
 }

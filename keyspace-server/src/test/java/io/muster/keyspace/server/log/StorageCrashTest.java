@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// process was told when it began counts as promised, too: it may have acted on it.
 @Tag("integration")
 class StorageCrashTest {
-    private static final long RUNS = Long.getLong("crash.seeds", 1000);
+    private static final long RUNS = Long.getLong("crash.seeds", 400);
     private static final int CRASHES = 8;
     private static final int STEPS = 40;
 

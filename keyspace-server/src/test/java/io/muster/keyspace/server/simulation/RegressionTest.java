@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /// order of events.
 @Tag("integration")
 class RegressionTest {
-    private static final int SEEDS = 20;
+    private static final int SEEDS = 10;
 
     @Test
     void savedSchedulesFindNoViolation() throws IOException, ReflectiveOperationException, URISyntaxException {

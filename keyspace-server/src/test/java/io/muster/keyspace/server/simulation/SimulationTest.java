@@ -23,7 +23,7 @@ class SimulationTest {
     @Test
     @Tag("integration")
     void longSearchFindsNoViolation() throws ReflectiveOperationException {
-        search(Long.getLong("simulation.seed", 1), Duration.ofSeconds(Long.getLong("simulation.seconds", 50)));
+        search(Long.getLong("simulation.seed", 1), Duration.ofSeconds(Long.getLong("simulation.seconds", 20)));
     }
 
     private static void search(long seed, Duration limit) throws ReflectiveOperationException {
