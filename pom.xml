@@ -56,9 +56,22 @@
     <!-- test JVMs that run at once, per module -->
     <unit.forks>2</unit.forks>
     <it.forks>3</it.forks>
-    <!-- most test JVMs exit before the optimizing compiler pays off -->
-    <unit.jit>-XX:TieredStopAtLevel=1</unit.jit>
+    <!-- most test JVMs exit before the optimizing compiler pays off, and spend much of their time loading classes -->
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm>
     <maven.compiler.release>${jdk}</maven.compiler.release>
+
+    <!-- Error Prone takes most of the compile time. These checks are for libraries that Muster does not call. -->
+    <unused.android>-Xep:AndroidInjectionBeforeSuper:OFF -Xep:BundleDeserializationCast:OFF -Xep:IsLoggableTagLength:OFF -Xep:MislabeledAndroidString:OFF -Xep:ParcelableCreator:OFF -Xep:RectIntersectReturnValueIgnored:OFF -Xep:RobolectricShadowDirectlyOn:OFF -Xep:WakelockReleasedDangerously:OFF</unused.android>
+    <unused.auto-value>-Xep:AutoValueBoxedValues:OFF -Xep:AutoValueBuilderDefaultsInConstructor:OFF -Xep:AutoValueConstructorOrderChecker:OFF -Xep:AutoValueSubclassLeaked:OFF -Xep:DoNotMockAutoValue:OFF</unused.auto-value>
+    <unused.compiler>-Xep:ASTHelpersSuggestions:OFF -Xep:MemoizeConstantVisitorStateLookups:OFF -Xep:MisformattedTestData:OFF -Xep:PreferInstanceofOverGetKind:OFF -Xep:TreeToString:OFF -Xep:TypeEquals:OFF -Xep:UnnecessaryMethodInvocationMatcher:OFF -Xep:WithSignatureDiscouraged:OFF</unused.compiler>
+    <unused.flogger>-Xep:FloggerArgumentToString:OFF -Xep:FloggerFormatString:OFF -Xep:FloggerLogString:OFF -Xep:FloggerLogVarargs:OFF -Xep:FloggerPerWithoutRateLimit:OFF -Xep:FloggerSplitLogStatement:OFF -Xep:FloggerStringConcatenation:OFF</unused.flogger>
+    <unused.guava>-Xep:CheckNotNullMultipleTimes:OFF -Xep:ExpensiveLenientFormatString:OFF -Xep:FutureTransformAsync:OFF -Xep:FuturesGetCheckedIllegalExceptionType:OFF -Xep:FuzzyEqualsShouldNotBeUsedInEqualsMethod:OFF -Xep:LenientFormatStringValidation:OFF -Xep:MultimapKeys:OFF -Xep:PreconditionsCheckNotNullRepeated:OFF -Xep:PreconditionsInvalidPlaceholder:OFF -Xep:ThrowIfUncheckedKnownChecked:OFF -Xep:ThrowIfUncheckedKnownUnchecked:OFF -Xep:UnnecessaryCopy:OFF</unused.guava>
+    <unused.joda>-Xep:JodaConstructors:OFF -Xep:JodaDateTimeConstants:OFF -Xep:JodaDurationWithMillis:OFF -Xep:JodaInstantWithMillis:OFF -Xep:JodaNewPeriod:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaTimeConverterManager:OFF -Xep:JodaToSelf:OFF -Xep:JodaWithDurationAddedLong:OFF</unused.joda>
+    <unused.junit4>-Xep:JUnit3FloatingPointComparisonWithoutDelta:OFF -Xep:JUnit3TestNotRun:OFF -Xep:JUnit4ClassUsedInJUnit3:OFF -Xep:JUnit4SetUpNotRun:OFF -Xep:JUnit4TearDownNotRun:OFF -Xep:JUnit4TestNotRun:OFF -Xep:RuleNotRun:OFF</unused.junit4>
+    <unused.mockito>-Xep:DirectInvocationOnMock:OFF -Xep:DoNotMock:OFF -Xep:MockIllegalThrows:OFF -Xep:MockNotUsedInProduction:OFF -Xep:MockitoUsage:OFF -Xep:StaticMockMember:OFF -Xep:UnnecessaryAssignment:OFF</unused.mockito>
+    <unused.truth>-Xep:ChainedAssertionLosesContext:OFF -Xep:ProtoTruthMixedDescriptors:OFF -Xep:ShouldHaveEvenArgs:OFF -Xep:TruthAssertExpected:OFF -Xep:TruthConstantAsserts:OFF -Xep:TruthGetOrDefault:OFF -Xep:TruthIncompatibleType:OFF</unused.truth>
+    <unused.others>-Xep:GuiceNestedCombine:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:RxReturnValueIgnored:OFF -Xep:SwigMemoryLeak:OFF</unused.others>
+    <unused.checks>${unused.android} ${unused.auto-value} ${unused.compiler} ${unused.flogger} ${unused.guava} ${unused.joda} ${unused.junit4} ${unused.mockito} ${unused.truth} ${unused.others}</unused.checks>
 
     <error-prone.version>2.43.0</error-prone.version>
     <nullaway.version>0.12.10</nullaway.version>
@@ -773,7 +786,7 @@
           </includes>
           <groups>${unit.tags}</groups>
           <forkCount>${unit.forks}</forkCount>
-          <argLine>-XX:+UseSerialGC ${unit.jit}</argLine>
+          <argLine>-XX:+UseSerialGC ${test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
           <systemPropertyVariables>
@@ -876,7 +889,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
+                <arg>-Xplugin:ErrorProne ${unused.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=org.junit.jupiter.api.io.TempDir</arg>
                 <!-- for a forked javac, when Maven runs on another JDK; .mvn/jvm.config has the same for Maven's JVM -->
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>

@@ -15,7 +15,7 @@
 
   <properties>
     <!-- the fuzz tests need the optimizing compiler -->
-    <unit.jit>-XX:TieredStopAtLevel=4</unit.jit>
+    <test.jvm>-XX:TieredStopAtLevel=4</test.jvm>
   </properties>
 
   <dependencies>

@@ -5,6 +5,7 @@ set -eu
 image=$1
 out=$2
 shift 2
+level=${MUSTER_GZIP_LEVEL:-6} # the tests use the fastest
 here=$(cd "$(dirname "$0")" && pwd)
 
 [ -x "$image/runtime/bin/java" ] || {
@@ -53,7 +54,7 @@ archive() {
     lay_down "$work/archive/muster-$version"
     date_all "$work/archive"
     tar --sort=name --owner=0 --group=0 --numeric-owner --format=gnu \
-        -C "$work/archive" -cf - "muster-$version" | gzip -n -6 >"$out/muster-$version-linux-$machine.tar.gz"
+        -C "$work/archive" -cf - "muster-$version" | gzip -n "-$level" >"$out/muster-$version-linux-$machine.tar.gz"
 }
 
 debian() {
@@ -96,7 +97,7 @@ debian() {
     control >"$root/DEBIAN/control"
     date_all "$root"
     # most of it is compressed already, so xz takes thrice as long and saves a tenth
-    dpkg-deb --root-owner-group -Zgzip -z6 --build "$root" "$out/muster_$(debian_version)_$architecture.deb" >/dev/null
+    dpkg-deb --root-owner-group -Zgzip "-z$level" --build "$root" "$out/muster_$(debian_version)_$architecture.deb" >/dev/null
 }
 
 # Everything is below /usr, because an extension with /opt makes all of /opt read-only. Its files hide those of the system,
@@ -121,7 +122,7 @@ sysext() {
         >"$usr/lib/extension-release.d/extension-release.muster"
     date_all "$work/sysext"
     mksquashfs "$work/sysext" "$out/muster-$version-$systemd_architecture.raw" -noappend -all-root -no-xattrs \
-        -comp gzip -Xcompression-level 6 -quiet -no-progress
+        -comp gzip -Xcompression-level "$level" -quiet -no-progress
 }
 
 debian_version() {

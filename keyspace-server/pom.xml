@@ -15,7 +15,7 @@
 
   <properties>
     <!-- all other modules wait for this one, and its cluster tests often wait for timeouts -->
-    <unit.forks>3</unit.forks>
+    <unit.forks>4</unit.forks>
   </properties>
 
   <dependencies>

@@ -115,15 +115,16 @@
           <!-- the same suites overlap in every run -->
           <runOrder>alphabetical</runOrder>
           <!-- these JVMs mostly wait for other processes -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
+          <argLine>-XX:+UseSerialGC ${test.jvm}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <muster.image>${project.basedir}/../dist/target/muster</muster.image>
             <muster.sources>${project.basedir}/..</muster.sources>
+            <muster.poll.backoff>true</muster.poll.backoff>
           </systemPropertyVariables>
           <environmentVariables>
             <!-- the suites start hundreds of short-lived servers, whose optimizing compilers would occupy the cores -->
-            <MUSTER_JAVA_OPTS>-XX:TieredStopAtLevel=1</MUSTER_JAVA_OPTS>
+            <MUSTER_JAVA_OPTS>${test.jvm} -XX:ParallelGCThreads=1</MUSTER_JAVA_OPTS>
             <!-- Testcontainers pulls nothing, and its containers' ports are this machine's -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
             <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>

@@ -15,6 +15,9 @@ public final class Eventually {
     private static final Duration INTERVAL = Duration.ofMillis(50);
     private static final Duration DEFAULT_LIMIT = Duration.ofSeconds(60);
 
+    // Frequent requests take the CPU from the servers that a test waits for. Benchmarks need the short interval.
+    private static final int MAX_INTERVALS = Boolean.getBoolean("muster.poll.backoff") ? 8 : 1;
+
     private Eventually() {}
 
     /// The failure of a condition that can no longer become true.
@@ -45,6 +48,7 @@ public final class Eventually {
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         try {
             polling(what, INTERVAL)
+                    .pollInterval((count, _) -> INTERVAL.multipliedBy(Math.min(count, MAX_INTERVALS)))
                     // Awaitility rejects a limit of zero, and a caller may pass what remains of a deadline.
                     .atMost(limit.compareTo(INTERVAL) < 0 ? INTERVAL : limit)
                     .until(() -> {

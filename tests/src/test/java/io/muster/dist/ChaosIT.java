@@ -55,7 +55,8 @@ class ChaosIT {
     /// Whatever else it tells would be a bug of locks or queues.
     @Test
     void lostLocksAndValuesAreFoundAndNothingElse() {
-        Command chaos = chaos("--recipes", "--seed=1", "--minutes=0", "--only=pause,halves", "--plant=lost-keys");
+        Command chaos =
+                chaos("--recipes", "--light", "--seed=1", "--minutes=0", "--only=pause,halves", "--plant=lost-keys");
 
         assertEquals(1, chaos.exitCode(), chaos.output() + chaos.errors());
         Set<String> kinds = chaos.output()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The README's compose example, used from the host. Only the project name, image name and host ports differ, so that
-/// the test cannot touch a developer's own cluster.
+/// the test cannot touch a developer's own cluster. The members run without the optimizing compiler.
 @Tag("system")
 class ComposeIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -73,6 +73,8 @@ class ComposeIT {
                 .matcher(file)
                 .replaceAll(match -> String.valueOf(port + Integer.parseInt(match.group(1))));
         file = file.replace("127.0.0.1:2379:", "127.0.0.1:" + port + ":").replace("muster:latest", image);
+        file = file.replace(
+                "{ETCD_NAME:", "{%s: '%s', ETCD_NAME:".formatted(SystemdMachines.JAVA_OPTS, SystemdMachines.QUICK_JIT));
         Files.writeString(directory.resolve("compose.yaml"), file);
         environment.putAll(DockerEngine.environment());
         environment.put("COMPOSE_PROJECT_NAME", project);

@@ -64,7 +64,7 @@ final class Packed {
                 String script = SOURCES.resolve("dist/package.sh").toString();
                 Command packed = Command.run(
                         Files.createDirectories(out),
-                        Map.of(),
+                        Map.of("MUSTER_GZIP_LEVEL", "1"),
                         List.of("sh", script, image.toString(), out.toString(), format),
                         LIMIT);
                 assertEquals(0, packed.exitCode(), packed.toString());

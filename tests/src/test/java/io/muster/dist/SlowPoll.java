@@ -11,7 +11,7 @@ final class SlowPoll {
     /// On a busy host, locksmithd backs off for minutes.
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
-    private static final Duration STEP = Duration.ofMillis(100);
+    private static final Duration STEP = Duration.ofMillis(250);
     private static final int MAX_STEPS = 10;
 
     private SlowPoll() {}

@@ -23,7 +23,8 @@ final class ChaosMember implements AutoCloseable {
     // A small count, so that a run of two minutes has many snapshots, and sends some.
     private static final String SNAPSHOT_ENTRIES = "500";
     // With assertions, the engine checks itself. A failed one halts the member or appears in its log.
-    private static final String JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -ea:io.microraft... -Dmuster.clock.offset-file=";
+    private static final String JVM_OPTIONS =
+            "-XX:TieredStopAtLevel=1 -XX:ParallelGCThreads=1 -ea:io.microraft... -Dmuster.clock.offset-file=";
     private static final int BYTES_UNTIL_WRITES_FAIL = 64 << 10;
 
     private final int number;

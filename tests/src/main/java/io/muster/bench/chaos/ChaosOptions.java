@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 /// @param loopback whether to use no namespaces, even if they are possible
 /// @param data the directory for data and logs of the members
 /// @param recipes whether the clients use locks, elections and queues by `etcdctl` instead of single keys
-/// @param light whether the clients run at full speed only around the start of each fault
+/// @param light whether the clients run at full speed only around the start of each fault; for recipes, whether
+///     there are fewer locks
 /// @param plants planted bugs, for which the run must end with 1
 record ChaosOptions(
         long seed,
@@ -64,9 +65,6 @@ record ChaosOptions(
                 "--recipes",
                 "--light",
                 "--plant=BUG,...");
-        if (given.isSet("--light") && given.isSet("--recipes")) {
-            throw new IllegalArgumentException("--light does not apply to --recipes: omit one of them");
-        }
         long seed = ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
         Path data = Files.isWritable(DISK) ? DISK : Path.of(System.getProperty("java.io.tmpdir"));
         return new ChaosOptions(

@@ -11,6 +11,7 @@ import java.util.Random;
 /// One run in a prepared cluster, whose clients share locks, elections and a queue by `etcdctl`.
 final class RecipesRun {
     private static final int RESOURCES = 64;
+    private static final int LIGHT_RESOURCES = 12;
     private static final int USERS_EACH = 2;
     private static final int TAKERS = 12;
     private static final int ENOUGH_HAND_OVERS = 1_000;
@@ -34,7 +35,7 @@ final class RecipesRun {
         this.locks = LockEvidence.begin(cluster.clocks(), violations);
         this.inspection = new LogInspection(cluster, violations);
         this.faults = new FaultRounds(out, options, cluster, locks.counts(), inspection);
-        for (int i = 0; i < RESOURCES; i++) {
+        for (int i = 0; i < (options.light() ? LIGHT_RESOURCES : RESOURCES); i++) {
             String verb = i % 4 == 3 ? "elect" : "lock";
             resources.add(new FencedResource(List.of(verb, "--ttl", "3", "r" + i), violations));
         }
@@ -61,9 +62,9 @@ final class RecipesRun {
     private void workUnderFaults(Workloads takers) throws InterruptedException {
         try (Workloads users = new Workloads(violations)) {
             // One after the other: all at once would keep cold members from electing a leader.
-            for (int i = 0; i < RESOURCES; i++) {
+            for (int i = 0; i < resources.size(); i++) {
                 for (int j = 0; j < USERS_EACH; j++) {
-                    users.begin(lockUser(i + j * RESOURCES));
+                    users.begin(lockUser(i + j * resources.size()));
                 }
                 FencedResource resource = resources.get(i);
                 Eventually.await(
@@ -117,7 +118,7 @@ final class RecipesRun {
     private int report() {
         locks.counts().print(out, faults.kinds(), "hand-overs");
         long handOvers = resources.stream().mapToLong(FencedResource::handOvers).sum();
-        out.println(handOvers + " hand-overs of " + RESOURCES + " locks and elections; " + locks.told());
+        out.println(handOvers + " hand-overs of " + resources.size() + " locks and elections; " + locks.told());
         out.println(queue.told());
         out.println(inspection.counts());
         List<String> shortcomings = new ArrayList<>();
@@ -132,7 +133,8 @@ final class RecipesRun {
     }
 
     private LockUser lockUser(int number) {
-        return new LockUser("user" + number, calls(number), resources.get(number % RESOURCES), random(number), locks);
+        return new LockUser(
+                "user" + number, calls(number), resources.get(number % resources.size()), random(number), locks);
     }
 
     private QueueUser queueUser(int number) {
