@@ -215,7 +215,7 @@ public final class MusterCluster implements AutoCloseable {
 
         /// Adds flags to one member, such as `--listen-client-urls` for a fixed port. They override the common ones.
         ///
-        /// @param index the position in [MusterCluster#members()], from 0
+        /// @param index 0 for `m1`, 1 for `m2` and so on
         /// @param flags as for [#flags(String...)]
         /// @return this builder
         public Builder memberFlags(int index, String... flags) {

@@ -37,10 +37,9 @@ public record LogEnd(long sequence, int offset) {
     /// The error for a WAL that ends before this position.
     ///
     /// @param fault what is wrong with the segment
-    UnusableDataDir notReached(MemberPaths files, String fault) {
-        return new UnusableDataDir("log file " + files.wal().resolve(WriteAheadLog.segmentName(sequence)) + " " + fault
+    UnusableDataDir notReached(Path wal, String fault) {
+        return new UnusableDataDir("log file " + wal.resolve(WriteAheadLog.segmentName(sequence)) + " " + fault
                 + ", but it had " + offset + " bytes of records when the member stopped; restore it"
-                + UnusableDataDir.OR_REJOIN + ". To skip this check and give up the missing writes, delete "
-                + files.snap().resolveSibling(FILE));
+                + UnusableDataDir.OR_REJOIN);
     }
 }

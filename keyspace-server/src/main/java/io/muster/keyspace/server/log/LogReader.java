@@ -88,7 +88,7 @@ final class LogReader {
         if (paths.isEmpty()) {
             checkIsNotAll(0, 0);
         } else if (newestSequence < savedEnd.sequence()) {
-            throw savedEnd.notReached(files, "is missing");
+            throw savedEnd.notReached(directory, "is missing");
         } else if (removeIfEmpty(paths)) {
             paths = paths.subList(0, paths.size() - 1);
         }
@@ -205,7 +205,7 @@ final class LogReader {
         file.read(bytes, 0);
         SegmentScan scan = SegmentScan.read(path, bytes.flip(), last, snapshotIndex);
         if (sequenceOf(path) == savedEnd.sequence() && scan.end() < savedEnd.offset()) {
-            throw savedEnd.notReached(files, "is truncated or damaged at offset " + scan.end());
+            throw savedEnd.notReached(files.wal(), "is truncated or damaged at offset " + scan.end());
         }
         if (last && !scan.records().isEmpty()) {
             makeDurable(path, file, bytes, scan);

@@ -75,7 +75,7 @@ class LogLocationTest {
             byte[] shortened = Arrays.copyOf(sound, length);
             Files.write(wal.resolve(SEGMENT), shortened);
             assertRefused(wal, wal.resolve(SEGMENT) + " is truncated");
-            assertRefused(wal, "delete " + end);
+
             assertArrayEquals(shortened, Files.readAllBytes(wal.resolve(SEGMENT)));
         }
         Files.delete(end);
