@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.log.SimulatedDisk;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,7 +25,7 @@ class PlantedFaultTest {
     private Path root;
 
     @Test
-    void writesThatAreAcknowledgedBeforeTheyAreDurableAreMissed() {
+    void writesThatAreAcknowledgedBeforeTheyAreDurableAreMissed() throws IOException {
         Map<Long, SimulatedDisk> disks = new ConcurrentHashMap<>();
         Ledger ledger = new Ledger();
         Crowd crowd =
@@ -39,6 +41,10 @@ class PlantedFaultTest {
             cluster.stopAll();
             cluster.forgetHalts();
             disks.values().forEach(disk -> disk.crash(KEEPS_NOTHING));
+            // A power loss leaves no record of a clean stop.
+            for (long id : cluster.ids()) {
+                Files.delete(root.resolve("m" + id + "/member/wal-end"));
+            }
             cluster.ids().forEach(cluster::startMember);
             cluster.awaitLeader();
             AssertionError found = assertThrows(AssertionError.class, () -> ledger.check(cluster));

@@ -11,6 +11,7 @@ import io.microraft.model.message.VoteResponse;
 import io.muster.keyspace.server.log.SimulatedDisk;
 import io.muster.keyspace.server.raft.Elections;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,8 @@ class ForgottenVoteTest {
     void aSecondVoteInATermIsNoticed() throws Exception {
         assertEquals(true, givesVote(SECOND, true));
         disk.crash(KEEPS_NOTHING);
+        // A power loss leaves no record of a clean stop.
+        Files.delete(root.resolve("member/wal-end"));
         assertEquals(true, givesVote(THIRD, true));
         assertThrows(AssertionError.class, elections::check);
     }
