@@ -128,7 +128,7 @@ public final class MusterCluster implements AutoCloseable {
 
     // A member that was removed in an earlier run learns that from the others, and stops during the start.
     private void dropRemovedMembers() {
-        for (MusterMember member : members) {
+        for (MusterMember member : members()) {
             if (!member.isRunning()) {
                 member.close();
                 members.remove(member);
