@@ -16,8 +16,6 @@
   <properties>
     <!-- all other modules wait for this one, and its cluster tests often wait for timeouts -->
     <unit.forks>4</unit.forks>
-    <!-- starts the long simulations early -->
-    <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
@@ -149,4 +147,47 @@
       </resource>
     </resources>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only the simulations gain from the optimizing compiler. With -Dtest, both executions would run the same tests. -->
+      <id>simulations</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-test</id>
+                <configuration>
+                  <excludes>
+                    <exclude>**/*$*</exclude>
+                    <exclude>**/simulation/*Test.java</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <execution>
+                <id>simulations</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/simulation/*Test.java</include>
+                  </includes>
+                  <argLine>-XX:+UseSerialGC</argLine>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
