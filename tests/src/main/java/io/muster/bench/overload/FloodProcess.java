@@ -55,8 +55,11 @@ final class FloodProcess implements AutoCloseable {
     }
 
     /// Ends the flood, and returns its counts.
-    String end() throws IOException {
+    String end() throws IOException, InterruptedException {
         process.getOutputStream().close();
+        if (!process.waitFor(2, TimeUnit.MINUTES)) {
+            throw new IllegalStateException("the flood process did not exit within 2 minutes");
+        }
         return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
     }
 

@@ -56,7 +56,8 @@ public final class FloodProgram {
         }
         System.out.println(
                 flood.begun + " begun, " + flood.refused + " refused, " + flood.cut + " cut, " + flood.held + " held");
-        System.exit(0);
+        // System.exit searches all jars for a logger, which can deadlock with virtual threads that load classes.
+        Runtime.getRuntime().halt(0);
     }
 
     private void ask(int number) {

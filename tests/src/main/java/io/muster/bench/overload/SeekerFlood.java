@@ -49,7 +49,8 @@ public final class SeekerFlood {
             // The parent process writes nothing until the end.
         }
         System.out.println(flood.served + " served, " + flood.refused + " refused, " + flood.cut + " cut");
-        System.exit(0);
+        // System.exit searches all jars for a logger, which can deadlock with virtual threads that load classes.
+        Runtime.getRuntime().halt(0);
     }
 
     private void ask(String from) {
