@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Thousands of schedules from fixed seeds, so that a failure points to a change. `-Dsimulation.seconds=N` sets the
+/// Schedules from fixed seeds, so that a failure points to a change. `-Dsimulation.seconds=N` sets the
 /// length of the long search, and `-Dsimulation.seed=S` its first seed. `./muster simulate` explores random seeds.
 class SimulationTest {
     // Shared, so that the second search runs compiled code.
