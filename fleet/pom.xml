@@ -13,6 +13,11 @@
   <artifactId>fleet</artifactId>
   <description>Runs systemd units on a cluster: the scheduler, fleetd and fleetctl.</description>
 
+  <properties>
+    <!-- starts the daemon's long tests early -->
+    <surefire.runOrder>reversealphabetical</surefire.runOrder>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>

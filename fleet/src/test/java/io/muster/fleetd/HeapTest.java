@@ -70,6 +70,7 @@ class HeapTest {
             Process daemon = new ProcessBuilder(
                             System.getProperty("java.home") + "/bin/java",
                             "-Xmx32m",
+                            "-Xmn4m", // a larger old generation avoids constant full collections
                             "-XX:+UseSerialGC",
                             "-XX:TieredStopAtLevel=1",
                             "-XX:+ExitOnOutOfMemoryError",

@@ -179,7 +179,7 @@ class MembershipIT {
                 "--initial-advertise-peer-urls=" + peerUrl,
                 "--initial-cluster=" + cluster));
         command.addAll(List.of(more));
-        return ServerProcess.start(name, directory, Map.of("MUSTER_JAVA_OPTS", "-XX:TieredStopAtLevel=1"), command);
+        return ServerProcess.start(name, directory, Map.of(), command);
     }
 
     private void awaitHealthy(String name) {

@@ -31,7 +31,6 @@ final class RunbookMachine {
         this.name = name;
         this.directory = directory;
         settings.put("PATH", Image.current().program("etcd").getParent() + ":" + System.getenv("PATH"));
-        settings.put("MUSTER_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
         settings.put("ETCD_NAME", name);
         settings.put("ETCD_DATA_DIR", dataDir().toString());
         settings.put("ETCD_JOIN_USER", "root:secret");
