@@ -34,7 +34,6 @@ final class ClusterDirectory implements AutoCloseable {
 
     /// @param persistent null for a temporary directory
     ClusterDirectory(@Nullable Path persistent) throws IOException {
-
         if (persistent != null) {
             Directories.checkWritable(persistent);
         }
@@ -62,8 +61,11 @@ final class ClusterDirectory implements AutoCloseable {
         }
         if (!found.isEmpty() && !found.equals(names)) {
             throw new MusterException(root + " contains " + found + ", but members(" + members + ") needs " + names
-                    + "; restore missing members, set the original number, or choose another directory");
+                    + "; move missing directories back, set the original number, or choose another directory");
         }
+        Lineage.requireSame(found.stream()
+                .flatMap(name -> Lineage.stored(root.resolve(name)).stream())
+                .toList());
         created = found.isEmpty();
         for (String name : names) {
             Path dataDir = root.resolve(name);
@@ -124,8 +126,10 @@ final class ClusterDirectory implements AutoCloseable {
                     + scheme + "://" + PortLease.HOST + "; use its original peer TLS flags, or run etcdctl readdress");
         }
         return PortLease.of(peer.getPort())
-                .orElseThrow(() -> new MusterException("the member in " + dataDir + " needs the ports "
-                        + (peer.getPort() - 1) + " to " + (peer.getPort() + 1)
-                        + "; stop what uses them, which may be the same cluster in another process"));
+                .orElseThrow(
+                        () -> new MusterException(
+                                "the member in " + dataDir + " needs the ports "
+                                        + (peer.getPort() - 1) + " to " + (peer.getPort() + 1)
+                                        + "; stop what uses them, such as the same cluster in another process; peer ports must be 3 or more apart"));
     }
 }

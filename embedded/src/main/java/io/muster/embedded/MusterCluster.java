@@ -150,11 +150,16 @@ public final class MusterCluster implements AutoCloseable {
                         throw new IllegalStateException("the cluster is closed; start a new one");
                     }
                     members.forEach(MusterMember::reportFault);
-                    return attempt.get();
+                    Optional<T> result = attempt.get();
+                    Lineage.requireSame(members.stream()
+                            .filter(MusterMember::isAvailable)
+                            .map(MusterMember::lineage)
+                            .toList());
+                    return result;
                 },
                 () -> members.stream().allMatch(MusterMember::isAvailable)
                         ? "all of " + members
-                                + " run, but are not ready; see their log for the cause, such as a full disk, missing members or different cluster IDs, or raise the builder's timeout()"
+                                + " run, but are not ready; see their log for the cause, such as a full disk or missing members, or raise the builder's timeout()"
                         : "no quorum among " + members
                                 + "; restart or reconnect a majority, or raise the builder's timeout()");
     }

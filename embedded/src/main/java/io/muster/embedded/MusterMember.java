@@ -119,6 +119,10 @@ public final class MusterMember {
         return run.hasQuorum();
     }
 
+    Lineage lineage() {
+        return new Lineage(dataDirectory(), run.view().clusterId(), run.view().history());
+    }
+
     boolean lists(MusterMember other) {
         return run.view().members().stream()
                 .anyMatch(listed -> listed.clientUrls().containsAll(other.config.clientUrls()));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.grpc.client.V3Channel;
+import io.muster.keyspace.server.offline.QuorumRecovery;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -80,6 +82,41 @@ class MusterClusterTest {
                     List.of("m1", "m3"),
                     cluster.members().stream().map(MusterMember::name).toList());
             cluster.members().forEach(member -> Requests.put(member, "served"));
+        }
+    }
+
+    @Test
+    void aRecoveredMemberDoesNotStartBesideItsFormerCluster(@TempDir Path alone) throws IOException {
+        MusterCluster.Builder builder = MusterCluster.builder().members(3).directory(directory);
+        try (MusterCluster cluster = builder.start()) {
+            Requests.put(cluster.leader(), "kept");
+            cluster.awaitReady();
+        }
+        recover(directory.resolve("m3"));
+
+        assertFails(MusterException.class, "different clusters or histories", builder::start);
+
+        Files.move(directory.resolve("m3"), alone.resolve("m1"));
+        try (MusterCluster cluster = MusterCluster.builder().directory(alone).start()) {
+            assertEquals("kept", Requests.get(cluster.leader()));
+        }
+    }
+
+    @Test
+    void twoRunningHistoriesHaveNoLeader() throws IOException {
+        try (MusterCluster cluster = MusterCluster.builder().members(2).start()) {
+            cluster.members().forEach(MusterMember::stop);
+            for (MusterMember member : cluster.members()) {
+                recover(member.dataDirectory());
+                member.restart();
+            }
+            assertFails(MusterException.class, "different clusters or histories", cluster::leader);
+        }
+    }
+
+    private static void recover(Path dataDir) throws IOException {
+        try (var recovery = new QuorumRecovery(dataDir, null)) {
+            recovery.force(recovery.inspect(), Instant.now());
         }
     }
 

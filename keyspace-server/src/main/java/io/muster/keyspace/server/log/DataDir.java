@@ -100,6 +100,11 @@ public final class DataDir implements MemberFiles {
         return Optional.empty();
     }
 
+    /// The history of the member in the directory, if it has saved one. Changes nothing.
+    public static Optional<History> inspectHistory(Path dataDir) {
+        return readHistory(MemberDir.find(TakenOverDir.home(dataDir), HISTORY));
+    }
+
     /// Fails where [#open] or [Storage#open] would, as far as that can be told without writing or locking anything.
     ///
     /// @param walDir the directory of the log; null for a place below `dataDir`
@@ -120,7 +125,7 @@ public final class DataDir implements MemberFiles {
                 throw new AccessDeniedException(lock.toString());
             }
             checkMember(home, log, new FileDisk());
-            var _ = readHistory(MemberDir.find(home, HISTORY));
+            var _ = inspectHistory(dataDir);
             DirectoryChecksums.verify(member, log != null ? log : member.resolve("wal"));
             if (isOurs(dataDir)) {
                 Path wal = log != null ? log : MemberDir.find(home, "wal");
