@@ -2,6 +2,7 @@ package io.muster.embedded;
 
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.Directories;
+import io.muster.keyspace.server.log.PendingAddresses;
 import io.muster.keyspace.server.tls.SelfSigned;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
@@ -113,6 +114,7 @@ final class ClusterDirectory implements AutoCloseable {
 
     private static PortLease storedPorts(Path dataDir, String scheme) throws IOException {
         URI peer = DataDir.inspect(dataDir)
+                .map(PendingAddresses.read(dataDir)::applyTo)
                 .flatMap(identity -> identity.members().stream()
                         .filter(member -> member.id() == identity.memberId())
                         .findFirst())

@@ -2,6 +2,8 @@ package io.muster.embedded;
 
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.History;
+import io.muster.keyspace.server.log.UnusableDataDir;
+import io.muster.keyspace.server.process.Reason;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -12,11 +14,15 @@ import java.util.Optional;
 record Lineage(Path dataDir, long clusterId, long historyId) {
     /// Reads it from a stopped member; empty for a new one.
     static Optional<Lineage> stored(Path dataDir) {
-        return DataDir.inspect(dataDir)
-                .map(identity -> new Lineage(
-                        dataDir,
-                        identity.clusterId(),
-                        DataDir.inspectHistory(dataDir).map(History::id).orElse(0L)));
+        try {
+            return DataDir.inspect(dataDir)
+                    .map(identity -> new Lineage(
+                            dataDir,
+                            identity.clusterId(),
+                            DataDir.inspectHistory(dataDir).map(History::id).orElse(0L)));
+        } catch (UnusableDataDir e) {
+            throw new MusterException(Reason.of(e), e);
+        }
     }
 
     /// Fails if the members could form separate clusters, each of which would acknowledge writes.
@@ -29,6 +35,18 @@ record Lineage(Path dataDir, long clusterId, long historyId) {
                             + " move it to a new directory as m1, and start that with members(1)");
                 }
             }
+        }
+    }
+
+    /// Fails if the member's data was deleted, recovered or restored since it ran.
+    void requireStillStored() {
+        Lineage now = stored(dataDir)
+                .orElseThrow(() ->
+                        new MusterException(dataDir + " has lost its data; move it back, or start a new cluster"));
+        if (now.clusterId != clusterId || (historyId != 0 && now.historyId != historyId)) {
+            throw new MusterException(
+                    dataDir + " was recovered, restored or replaced, so it is not part of this cluster;"
+                            + " move it to a new directory as m1, close this cluster, and start that with members(1)");
         }
     }
 

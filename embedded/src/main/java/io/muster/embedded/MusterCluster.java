@@ -151,6 +151,7 @@ public final class MusterCluster implements AutoCloseable {
                     }
                     members.forEach(MusterMember::reportFault);
                     Optional<T> result = attempt.get();
+                    // Restored members have no history ID before they run.
                     Lineage.requireSame(members.stream()
                             .filter(MusterMember::isAvailable)
                             .map(MusterMember::lineage)

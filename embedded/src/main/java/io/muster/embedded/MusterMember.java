@@ -3,7 +3,6 @@ package io.muster.embedded;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -62,9 +61,7 @@ public final class MusterMember {
         if (run.wasRemoved()) {
             throw new MusterException(name() + " was removed from the cluster; use the other members");
         }
-        if (!Files.exists(dataDirectory().resolve("member/identity"))) {
-            throw new MusterException(dataDirectory() + " has lost its data; restore it, or start a new cluster");
-        }
+        lineage().requireStillStored();
         run = new MemberRun(config, () -> !isolated);
         faultReported = false;
     }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.grpc.client.V3Channel;
 import io.muster.keyspace.server.offline.QuorumRecovery;
+import io.muster.keyspace.server.offline.Readdress;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
@@ -103,14 +104,32 @@ class MusterClusterTest {
     }
 
     @Test
-    void twoRunningHistoriesHaveNoLeader() throws IOException {
+    void aRecoveredMemberDoesNotRestart() throws IOException {
         try (MusterCluster cluster = MusterCluster.builder().members(2).start()) {
-            cluster.members().forEach(MusterMember::stop);
-            for (MusterMember member : cluster.members()) {
-                recover(member.dataDirectory());
-                member.restart();
+            MusterMember member = cluster.members().getFirst();
+            member.stop();
+            recover(member.dataDirectory());
+
+            assertFails(MusterException.class, "not part of this cluster", member::restart);
+            assertFalse(member.isRunning());
+        }
+    }
+
+    @Test
+    void aReaddressedMemberUsesItsNewPorts() throws IOException {
+        MusterCluster.Builder builder = MusterCluster.builder().directory(directory);
+        try (MusterCluster cluster = builder.start()) {
+            Requests.put(cluster.leader(), "kept");
+        }
+        int port = Ports.free(3);
+        var _ = Readdress.apply(directory.resolve("m1"), "m1=http://127.0.0.1:" + (port + 1));
+
+        // The change is pending at the first start only.
+        for (int i = 0; i < 2; i++) {
+            try (MusterCluster cluster = builder.start()) {
+                assertEquals(port, cluster.leader().clientUrl().getPort());
+                assertEquals("kept", Requests.get(cluster.leader()));
             }
-            assertFails(MusterException.class, "different clusters or histories", cluster::leader);
         }
     }
 
