@@ -46,7 +46,7 @@ record Lineage(Path dataDir, long clusterId, long historyId) {
         if (now.clusterId != clusterId || (historyId != 0 && now.historyId != historyId)) {
             throw new MusterException(
                     dataDir + " was recovered, restored or replaced, so it is not part of this cluster;"
-                            + " move it to a new directory as m1, close this cluster, and start that with members(1)");
+                            + " start a new cluster from it: with members(1) and its directory as m1, unless all members were restored");
         }
     }
 

@@ -160,7 +160,7 @@ public final class MusterCluster implements AutoCloseable {
                 },
                 () -> members.stream().allMatch(MusterMember::isAvailable)
                         ? "all of " + members
-                                + " run, but are not ready; see their log for the cause, such as a full disk or missing members, or raise the builder's timeout()"
+                                + " run, but are not ready; see their log for the cause, such as a full disk, missing members or a restore of only some members, or raise the builder's timeout()"
                         : "no quorum among " + members
                                 + "; restart or reconnect a majority, or raise the builder's timeout()");
     }
