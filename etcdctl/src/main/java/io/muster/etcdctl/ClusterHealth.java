@@ -39,7 +39,14 @@ record ClusterHealth(Cluster cluster, Terminal terminal) {
 
     private List<MemberInfo> members() throws CommandFailure {
         try {
-            return MembersJson.read(cluster.ask(HttpRequest.get("/v2/members")).body());
+            HttpResponse response = cluster.ask(HttpRequest.get("/v2/members"));
+            if (response.status() == 404) {
+                terminal.printLine("cluster may be unhealthy: failed to list members");
+                throw CommandFailure.error(
+                        ExitCode.SERVER_ERROR,
+                        "the endpoint does not serve /v2/members; start it with --enable-v2, or use 'etcdctl endpoint health'");
+            }
+            return MembersJson.read(response.body());
         } catch (ClusterUnavailable e) {
             terminal.printLine("cluster may be unhealthy: failed to list members");
             throw e.asError(ExitCode.SERVER_ERROR);

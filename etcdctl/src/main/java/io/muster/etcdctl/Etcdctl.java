@@ -251,10 +251,21 @@ public final class Etcdctl {
     }
 
     private boolean isAddedCommand() {
-        return args.stream()
-                .filter(word -> ADDED.contains(word) || Verb.named(word, VerbTable.ALL) != null)
-                .limit(1)
-                .anyMatch(ADDED::contains);
+        for (int i = 0; i < args.size(); i++) {
+            String word = args.get(i);
+            Verb verb = Verb.named(word, VerbTable.ALL);
+            if (ADDED.contains(word)
+                    || UNSUPPORTED.contains(word)
+                    || (verb == null && v3Program().knows(List.of(word)))) {
+                return true;
+            }
+            if (verb != null) {
+                return verb instanceof Verb.Group group
+                        && i + 1 < args.size()
+                        && Verb.named(args.get(i + 1), group.verbs()) == null;
+            }
+        }
+        return false;
     }
 
     private ExitCode show(String text) {

@@ -155,6 +155,14 @@ class MemberCommandsTest {
     }
 
     @Test
+    void healthCheckWithoutTheV2ApiNamesTheCause() {
+        member.answer("GET /v2/members", 404, "404 page not found");
+        CommandLine health = etcdctl("cluster-health");
+        assertEquals(4, health.exitCode());
+        assertTrue(health.err().contains("--enable-v2"), health::err);
+    }
+
+    @Test
     void emptyDivergenceIsNone() {
         member.answer("GET /health", 200, "{\"health\":\"true\",\"divergence\":null}");
         assertEquals(0, etcdctl("cluster-health").exitCode());

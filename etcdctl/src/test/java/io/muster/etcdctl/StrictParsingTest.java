@@ -122,7 +122,16 @@ class StrictParsingTest {
     @Test
     void onlyCommandsOfEtcd2IgnoreAMalformedTimeout() throws IOException {
         assertInert(0, "needs a duration", "--timeout 3 get lock");
+        assertInert(0, "needs a duration", "--timeout 3 member list");
         assertInert(1, "needs a duration", "--timeout 3 snapshot save file");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"migrate /a", "put get b", "lease grant 5", "member promote 1", "auth status"})
+    void v3CommandWithTheTimeoutOfV2Fails(String line) throws IOException {
+        env.remove("ETCDCTL_API");
+        assertInert(1, "needs a duration", "--timeout 3 " + line);
+        assertInert(1, "unknown flag: --timeout", "--timeout 3s " + line);
     }
 
     @ParameterizedTest

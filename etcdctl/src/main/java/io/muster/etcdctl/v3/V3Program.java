@@ -85,16 +85,17 @@ public final class V3Program {
             return run(topic);
         }
         String path = (name + " " + found.path()).strip();
-        if (found.unknown() != null) {
-            throw Invocation.failure(
-                    ExitCode.BAD_ARGUMENTS,
-                    "unknown command \"" + found.unknown() + "\" for \"" + path + "\"\n" + advice(path));
-        }
         Arguments line;
         try {
             line = parse(flags(found.command()), found.rest()).after(variables());
         } catch (BadFlag e) {
             throw Invocation.failure(ExitCode.BAD_ARGUMENTS, describe(e) + "\n" + advice(path));
+        }
+        // After the flags, because the value of an unknown flag looks like a command.
+        if (found.unknown() != null) {
+            throw Invocation.failure(
+                    ExitCode.BAD_ARGUMENTS,
+                    "unknown command \"" + found.unknown() + "\" for \"" + path + "\"\n" + advice(path));
         }
         if (line.isSet(HELP) || !(found.command() instanceof V3Command.Leaf leaf)) {
             host.out().print(V3Help.of(name, found.path(), found.command(), globals));
