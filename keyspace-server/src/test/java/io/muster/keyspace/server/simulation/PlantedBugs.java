@@ -14,17 +14,27 @@ import org.jspecify.annotations.Nullable;
 /// @param limit for each of them
 /// @param saveTo the directory for the shortest scenarios; empty to save none
 record PlantedBugs(Duration limit, String saveTo) {
+    /// @param names separated by commas, or `all`
+    static List<PlantedBug> named(String names) {
+        List<String> known = PlantedBug.ALL.stream().map(PlantedBug::name).toList();
+        List<String> wanted = names.equals("all") ? known : Arrays.asList(names.split(",", -1));
+        for (String name : wanted) {
+            if (!known.contains(name)) {
+                throw new IllegalArgumentException("--plant: unknown bug '" + name + "'; use all, or some of " + known);
+            }
+        }
+        return PlantedBug.ALL.stream()
+                .filter(bug -> wanted.contains(bug.name()))
+                .toList();
+    }
+
     /// Looks for some of them, and prints what it finds.
     ///
-    /// @param names separated by commas, or `all`
     /// @return whether all were found
-    boolean find(String names) throws IOException, ReflectiveOperationException {
-        List<String> wanted = Arrays.asList(names.split(",", -1));
+    boolean find(List<PlantedBug> bugs) throws IOException, ReflectiveOperationException {
         boolean all = true;
-        for (PlantedBug bug : PlantedBug.ALL) {
-            if (wanted.contains(bug.name()) || names.equals("all")) {
-                all &= find(bug);
-            }
+        for (PlantedBug bug : bugs) {
+            all &= find(bug);
         }
         return all;
     }

@@ -27,7 +27,7 @@ public final class Simulate {
     private double minutes = 2;
     private int members;
     private String scenario = "";
-    private String planted = "";
+    private List<PlantedBug> planted = List.of();
     private String saveTo = "";
 
     private Simulate() {}
@@ -57,7 +57,7 @@ public final class Simulate {
                     case "--minutes" -> minutes = Double.parseDouble(value);
                     case "--members" -> members = Integer.parseInt(value);
                     case "--scenario" -> scenario = value;
-                    case "--plant" -> planted = value;
+                    case "--plant" -> planted = PlantedBugs.named(value);
                     case "--save" -> saveTo = value;
                     default -> throw new IllegalArgumentException("unknown option " + flag);
                 }
