@@ -241,7 +241,8 @@ public final class DiscoveryServer implements AutoCloseable {
                 "limits: {} connections, heads of {} bytes, {} new tokens an hour for one address, {} bytes for all"
                         + " tokens together, values of {} bytes; to remove them, add --max-connections=1000000"
                         + " --max-connections-per-address=0 --client-timeout=300000 --max-header-bytes=1048576"
-                        + " --max-request-bytes=1048576 --max-new-tokens=0 --max-data-bytes=0 --max-value-bytes=0",
+                        + " --max-request-bytes=1048576 --max-new-tokens=0 --max-data-bytes=0 --max-value-bytes=0"
+                        + " --rate-limit=0 --max-open-requests=0",
                 config.edge().port().connections(),
                 config.edge().port().headerBytes(),
                 config.edge().limits().newTokens(),

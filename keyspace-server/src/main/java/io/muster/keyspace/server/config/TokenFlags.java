@@ -79,7 +79,7 @@ record TokenFlags(FlagValues values, Consumer<String> faults) {
         } catch (URISyntaxException e) {
             // the same fault
         }
-        faults.accept("--discovery-endpoints has '" + text + ENDPOINT_FORM);
+        faults.accept("--discovery-endpoints: '" + text + ENDPOINT_FORM);
         return Optional.empty();
     }
 
