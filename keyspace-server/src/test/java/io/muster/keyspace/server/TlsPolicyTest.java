@@ -57,6 +57,11 @@ class TlsPolicyTest {
     }
 
     @Test
+    void disablingV3LeavesThePortsAsTheyWere() throws StartFailure {
+        assertEquals(List.of(OPEN, OPEN, OPEN), ports(policy("--enable-v3=false")));
+    }
+
+    @Test
     void flagsOfEarlierReleasesEnableNoAddressCheck() throws StartFailure {
         assertEquals(List.of(REQUIRED, REQUIRED, REQUIRED), ports(policy("--logger=zap")));
         assertEquals(Optional.empty(), policy("--logger=zap").addressCheckNotice());

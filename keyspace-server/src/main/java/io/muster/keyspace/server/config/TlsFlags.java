@@ -69,8 +69,10 @@ record TlsFlags(FlagValues values, List<String> faults) {
         if ((ofClients.selfSigned() || ofPeers.selfSigned()) && (years < 1 || years > MAX_YEARS)) {
             faults.add("--" + VALIDITY + "=" + years + " is invalid; use 1 to " + MAX_YEARS + " years");
         }
-        Stream<String> listed =
-                Stream.concat(LATER.stream(), Etcd3Flags.all().stream()).map(Flag::name);
+        // etcd has no --enable-v3, so that flag says nothing about the version that the settings were written for.
+        Stream<String> listed = Stream.concat(LATER.stream(), Etcd3Flags.all().stream())
+                .map(Flag::name)
+                .filter(name -> !name.equals("enable-v3"));
         return new TlsConfig(
                 ofClients,
                 ofPeers,
