@@ -58,7 +58,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Live data uses more than 70% of the heap on {{ $labels.instance }}"
+          summary: "Live data uses more than 70% of the old generation on {{ $labels.instance }}"
           action: "Delete keys, or increase the heap of every member with MUSTER_JAVA_OPTS=-Xmx…"
       - alert: WritesUnanswered
         expr: rate(etcd_server_proposals_failed_total[2m]) > 0
