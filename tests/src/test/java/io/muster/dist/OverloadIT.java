@@ -11,6 +11,7 @@ import io.muster.bench.overload.OverloadBench;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -89,6 +90,7 @@ class OverloadIT {
                 member.requireAlive();
                 return before.set("/before", "1").ok();
             });
+            openStoreFiles(before);
             for (int i = 0; i < 2 * FILES; i++) {
                 crowd.add(new Socket(InetAddress.getLoopbackAddress(), port));
             }
@@ -96,6 +98,7 @@ class OverloadIT {
                 V2Client.Reply reply = before.set("/beside", String.valueOf(i));
                 assertTrue(reply.ok(), reply::toString);
             }
+            v3(before, "maintenance/defragment", "{}");
             member.requireAlive();
             assertFalse(member.output().contains("Too many open files"), member.output());
         } finally {
@@ -103,5 +106,19 @@ class OverloadIT {
                 each.close();
             }
         }
+    }
+
+    // Each defragmentation flushes one value to a file of its own, and the range opens them all.
+    private static void openStoreFiles(V2Client client) throws IOException {
+        for (int i = 0; i < FILES / 3; i++) {
+            v3(client, "kv/put", "{\"key\":\"%04d\",\"value\":\"%s\"}".formatted(i, "A".repeat(1000)));
+            v3(client, "maintenance/defragment", "{}");
+        }
+        v3(client, "kv/range", "{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
+    }
+
+    private static void v3(V2Client client, String method, String json) throws IOException {
+        V2Client.Reply reply = client.postJson("/v3/" + method, json);
+        assertTrue(reply.ok(), reply::toString);
     }
 }

@@ -23,7 +23,6 @@ import org.rocksdb.WriteOptions;
 /// The options of one open database. The cache and the write buffers take memory only as they fill.
 final class RocksSettings implements AutoCloseable {
     private static final long MIB = 1 << 20;
-    private static final int MAX_OPEN_FILES = 512;
     /// Fixed, so that a newer RocksDB writes files that the previous release can read.
     private static final int FILE_FORMAT = 6;
 
@@ -61,7 +60,9 @@ final class RocksSettings implements AutoCloseable {
                 // one flush and two compactions, so that a manual compaction does not stall writes
                 .setMaxBackgroundJobs(3)
                 // a reader keeps every file open, because a writer may delete it
-                .setMaxOpenFiles(mode == Database.Mode.READ ? -1 : MAX_OPEN_FILES)
+                .setMaxOpenFiles(mode == Database.Mode.READ ? -1 : OpenFiles.perDatabase())
+                // each shard rounds its part of that limit up
+                .setTableCacheNumshardbits(4)
                 .setMaxFileOpeningThreads(1)
                 // a scan reads each blob file in order, and needs the kernel's read-ahead
                 .setAdviseRandomOnOpen(false)

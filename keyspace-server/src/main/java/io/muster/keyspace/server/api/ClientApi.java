@@ -16,6 +16,7 @@ import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.RouteHandler;
 import io.muster.keyspace.server.web.Routes;
+import io.muster.mvcc.disk.OpenFiles;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -64,7 +65,7 @@ public final class ClientApi implements AutoCloseable {
         this.origin = origin;
         this.clock = clock;
         this.leadership = new LeaderUptime(clock.instant());
-        this.usage = PortUsage.ofPort(settings.limits(), meters);
+        this.usage = PortUsage.ofPort(settings.limits(), OpenFiles.reserved(), meters);
         this.keys = new KeysHandler(member.keyspace(), member.clusterId(), member::status, settings, usage, meters);
         this.passwords = new Passwords(clock, passwordCost);
         this.v3Roots = new V3Roots(member);

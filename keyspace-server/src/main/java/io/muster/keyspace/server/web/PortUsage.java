@@ -101,7 +101,12 @@ public final class PortUsage {
     ///
     /// @param meters the registry for usage, limits and rejections
     public static PortUsage ofPort(ClientLimits limits, MeterRegistry meters) {
-        return new PortUsage(limits.withConnections(openable(limits.connections())), meters);
+        return ofPort(limits, 0, meters);
+    }
+
+    /// @param storeDescriptors the file descriptors to leave to the v3 store
+    public static PortUsage ofPort(ClientLimits limits, int storeDescriptors, MeterRegistry meters) {
+        return new PortUsage(limits.withConnections(openable(limits.connections(), storeDescriptors)), meters);
     }
 
     /// The usage of a metrics or peer port. It shares nothing with the client port, so it serves when that is full.
@@ -189,12 +194,12 @@ public final class PortUsage {
         return Math.clamp(connections / SURPLUS_SHARE, SURPLUS_LEAST, SURPLUS_MAX);
     }
 
-    private static int openable(int connections) {
+    private static int openable(int connections, int storeDescriptors) {
         if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system)) {
             return connections;
         }
         long descriptors = system.getMaxFileDescriptorCount();
-        long forClients = Math.max(0, descriptors - INTERNAL_DESCRIPTORS);
+        long forClients = Math.max(0, descriptors - INTERNAL_DESCRIPTORS - storeDescriptors);
         // A log that cannot open its next file stops the member. So the surplus connections count as well.
         long most = Math.max(1, forClients - surplusMax(forClients));
         if (connections <= most) {
