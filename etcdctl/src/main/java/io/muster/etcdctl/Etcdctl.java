@@ -44,12 +44,13 @@ public final class Etcdctl {
             "follow",
             "snapshot",
             "endpoint",
+            "completion",
             "doctor",
             "recover",
             "readdress");
 
     // The commands of etcdctl 3 that neither API has here.
-    private static final Set<String> UNSUPPORTED = Set.of("check", "make-mirror");
+    private static final Set<String> UNSUPPORTED = Set.of("check", "downgrade", "make-mirror");
 
     private final List<String> args;
     private final Map<String, String> env;
@@ -251,21 +252,26 @@ public final class Etcdctl {
     }
 
     private boolean isAddedCommand() {
-        for (int i = 0; i < args.size(); i++) {
-            String word = args.get(i);
-            Verb verb = Verb.named(word, VerbTable.ALL);
-            if (ADDED.contains(word)
-                    || UNSUPPORTED.contains(word)
-                    || (verb == null && v3Program().knows(List.of(word)))) {
-                return true;
-            }
-            if (verb != null) {
-                return verb instanceof Verb.Group group
-                        && i + 1 < args.size()
-                        && Verb.named(args.get(i + 1), group.verbs()) == null;
+        List<Verb> verbs = VerbTable.ALL;
+        FlagScanner scanner = new FlagScanner(args);
+        while (scanner.next()) {
+            if (scanner.isOperand()) {
+                Verb verb = ADDED.contains(scanner.argument()) ? null : Verb.named(scanner.argument(), verbs);
+                if (!(verb instanceof Verb.Group group)) {
+                    return verb == null;
+                }
+                verbs = group.verbs();
+            } else if (!scanner.isTerminator()) {
+                var _ = scanner.value(isGlobalSwitch(scanner.name()));
             }
         }
-        return false;
+        return true;
+    }
+
+    private static boolean isGlobalSwitch(String name) {
+        return GlobalOptions.FLAGS.stream()
+                .anyMatch(
+                        flag -> flag.kind() == Flag.Kind.SWITCH && flag.names().contains(name));
     }
 
     private ExitCode show(String text) {

@@ -123,6 +123,9 @@ class StrictParsingTest {
     void onlyCommandsOfEtcd2IgnoreAMalformedTimeout() throws IOException {
         assertInert(0, "needs a duration", "--timeout 3 get lock");
         assertInert(0, "needs a duration", "--timeout 3 member list");
+        assertInert(0, "needs a duration", "-u lock --debug --timeout 3 ls");
+        assertInert(1, "needs a duration", "-u backup --timeout 3 snapshot save file");
+        assertInert(1, "needs a duration", "--timeout 3 completion bash");
         assertInert(1, "needs a duration", "--timeout 3 snapshot save file");
     }
 
