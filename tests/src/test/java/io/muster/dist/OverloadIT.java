@@ -69,7 +69,7 @@ class OverloadIT {
     /// Connections use up files, and a log that cannot open its next one would stop the member.
     @Test
     void aFloodLeavesTheMemberTheFilesThatItNeeds() throws Exception {
-        int port = Ports.free(2);
+        int port = Ports.free(3);
         String client = "http://127.0.0.1:" + port;
         String peer = "http://127.0.0.1:" + (port + 1);
         List<String> command = List.of(
@@ -80,6 +80,7 @@ class OverloadIT {
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
+                "--listen-metrics-urls=http://127.0.0.1:" + (port + 2),
                 "--listen-peer-urls=" + peer,
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=default=" + peer);
@@ -93,6 +94,10 @@ class OverloadIT {
             openStoreFiles(before);
             for (int i = 0; i < 2 * FILES; i++) {
                 crowd.add(new Socket(InetAddress.getLoopbackAddress(), port));
+            }
+            for (int i = 0; i < FILES / 4; i++) {
+                crowd.add(new Socket(InetAddress.getLoopbackAddress(), port + 1));
+                crowd.add(new Socket(InetAddress.getLoopbackAddress(), port + 2));
             }
             for (int i = 0; i < 100; i++) {
                 V2Client.Reply reply = before.set("/beside", String.valueOf(i));

@@ -41,6 +41,9 @@ final class Failures {
         if (reason.contains("does not exist") || reason.contains("No such file")) {
             return damaged(directory, reason, e);
         }
+        if (reason.contains("Too many open files")) {
+            return unusable(directory, reason, "raise the file descriptor limit (ulimit -n)", e);
+        }
         return switch (status.getCode()) {
             case ShutdownInProgress -> closed();
             case Corruption, NotFound -> damaged(directory, reason, e);

@@ -39,9 +39,10 @@ final class PeerListener implements AutoCloseable {
         threads.setReservedThreads(0);
         threads.setDaemon(true);
         Server server = new Server(threads);
+        // Shared, so that more addresses do not take more file descriptors.
+        ProtocolDetector detector = new ProtocolDetector(links, usage.patience());
         for (PeerPort.Listen listen : addresses) {
-            List<ConnectionFactory> protocols = new ArrayList<>(
-                    List.of(new ProtocolDetector(links, usage.patience()), HttpServerSetup.protocol(usage)));
+            List<ConnectionFactory> protocols = new ArrayList<>(List.of(detector, HttpServerSetup.protocol(usage)));
             if (listen.tls() != null) {
                 protocols.addFirst(listen.tls().before(protocols.getFirst().getProtocol()));
             }

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.peer;
 
+import io.muster.keyspace.server.web.FileDescriptors;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Tells links from HTTP, and limits the connections that are neither yet: in their TLS handshake, silent, or within
 /// their hello. The oldest one makes room for a new one, so idle clients cannot lock out a member.
 final class ProtocolDetector extends DetectorConnectionFactory {
-    static final int OPENING_MAX = 100;
+    static final int OPENING_MAX = FileDescriptors.ofProcess().sideConnections();
 
     private final Duration timeout;
 

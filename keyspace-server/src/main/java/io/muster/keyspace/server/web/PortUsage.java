@@ -1,11 +1,9 @@
 package io.muster.keyspace.server.web;
 
-import com.sun.management.UnixOperatingSystemMXBean;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.admission.Body;
-import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -26,20 +24,12 @@ import org.slf4j.event.Level;
 public final class PortUsage {
     private static final Logger LOG = LoggerFactory.getLogger(PortUsage.class);
 
-    // As in etcd: for the log, the peers and the runtime.
-    private static final int INTERNAL_DESCRIPTORS = 150;
-
-    // The number of connections that are kept open only to be rejected: one per this many served connections.
-    private static final int SURPLUS_SHARE = 20;
-    private static final int SURPLUS_LEAST = 100;
-    private static final int SURPLUS_MAX = 1_000;
+    private static final int FEW_CONNECTIONS = 100;
 
     // The parts of the heap for responses and for large heads.
     private static final int RESPONSE_SHARE = 8;
     private static final int HEAD_SHARE = 32;
 
-    // A side port has few clients, and must leave the file descriptors to the client port.
-    private static final int SIDE_CONNECTIONS = 100;
     private static final int SIDE_HEADER_BYTES = 16 << 10;
 
     final Limit connections;
@@ -76,7 +66,7 @@ public final class PortUsage {
     private PortUsage(ClientLimits limits, MeterRegistry meters, @Nullable RecentConnections recent) {
         this.recent = recent;
         this.limits = limits;
-        this.surplusMax = surplusMax(limits.connections());
+        this.surplusMax = FileDescriptors.ofProcess().surplusConnections(limits.connections());
         this.connections = new Limit("connections", limits.connections(), meters);
         this.watches = new Limit("watches", limits.watches(), meters);
         this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
@@ -104,17 +94,18 @@ public final class PortUsage {
         return ofPort(limits, 0, meters);
     }
 
-    /// @param storeDescriptors the file descriptors to leave to the v3 store
+    /// The usage of a member's client port, which leaves `storeDescriptors` to the v3 store.
     public static PortUsage ofPort(ClientLimits limits, int storeDescriptors, MeterRegistry meters) {
         return new PortUsage(limits.withConnections(openable(limits.connections(), storeDescriptors)), meters);
     }
 
     /// The usage of a metrics or peer port. It shares nothing with the client port, so it serves when that is full.
     public static PortUsage ofSidePort(Duration clientTimeout) {
+        int connections = FileDescriptors.ofProcess().sideConnections();
         return new PortUsage(
-                new ClientLimits(SIDE_CONNECTIONS, 0, 0, 2L * Body.DEFAULT_BYTES, SIDE_HEADER_BYTES, clientTimeout),
+                new ClientLimits(connections, 0, 0, 2L * Body.DEFAULT_BYTES, SIDE_HEADER_BYTES, clientTimeout),
                 new CompositeMeterRegistry(),
-                new RecentConnections(SIDE_CONNECTIONS));
+                new RecentConnections(connections));
     }
 
     /// Responds to a request on a surplus connection, which is then closed.
@@ -190,27 +181,21 @@ public final class PortUsage {
         }
     }
 
-    private static int surplusMax(long connections) {
-        return Math.clamp(connections / SURPLUS_SHARE, SURPLUS_LEAST, SURPLUS_MAX);
-    }
-
     private static int openable(int connections, int storeDescriptors) {
-        if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system)) {
-            return connections;
-        }
-        long descriptors = system.getMaxFileDescriptorCount();
-        long forClients = Math.max(0, descriptors - INTERNAL_DESCRIPTORS - storeDescriptors);
-        // A log that cannot open its next file stops the member. So the surplus connections count as well.
-        long most = Math.max(1, forClients - surplusMax(forClients));
+        FileDescriptors descriptors = FileDescriptors.ofProcess();
+        long most = descriptors.clientConnections(storeDescriptors);
         if (connections <= most) {
             return connections;
         }
-        // Without an explicit number, the system's limit is no reason for a warning at each start.
-        LOG.atLevel(connections == ClientLimits.DEFAULT.connections() ? Level.DEBUG : Level.WARN)
+        // Without an explicit number, an ordinary limit is no reason for a warning at each start.
+        LOG.atLevel(
+                        connections == ClientLimits.DEFAULT.connections() && most >= FEW_CONNECTIONS
+                                ? Level.DEBUG
+                                : Level.WARN)
                 .log(
                         "file descriptor limit[{}] of this process allows {} client connections, not {}; raise it, or set"
                                 + " --max-connections",
-                        descriptors,
+                        descriptors.limit(),
                         most,
                         connections);
         return (int) most;

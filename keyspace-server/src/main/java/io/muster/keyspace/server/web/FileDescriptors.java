@@ -1,0 +1,43 @@
+package io.muster.keyspace.server.web;
+
+import com.sun.management.UnixOperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+
+/// Divides a process's file descriptors among its ports. A member halts if connections leave none for its log.
+///
+/// @param limit as in `ulimit -n`
+public record FileDescriptors(long limit) {
+    // As in etcd: for the log, the Raft connections and the runtime.
+    private static final int INTERNAL = 150;
+
+    // Metrics, peer HTTP, and peer connections whose protocol is not known yet.
+    private static final int SIDE_KINDS = 3;
+    private static final int SIDE_SHARE = 40;
+    private static final int SIDE_MIN = 16;
+    private static final int SIDE_MAX = 100;
+
+    private static final int SURPLUS_SHARE = 20;
+    private static final int SURPLUS_MAX = 1_000;
+
+    public static FileDescriptors ofProcess() {
+        long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
+                ? system.getMaxFileDescriptorCount()
+                : -1;
+        return new FileDescriptors(limit < 0 ? Long.MAX_VALUE : limit);
+    }
+
+    /// The limit for each kind of connection to the metrics and peer ports.
+    public int sideConnections() {
+        return Math.clamp(limit / SIDE_SHARE, SIDE_MIN, SIDE_MAX);
+    }
+
+    /// How many connections beyond `served` stay open only to be rejected.
+    int surplusConnections(long served) {
+        return Math.clamp(served / SURPLUS_SHARE, sideConnections(), SURPLUS_MAX);
+    }
+
+    long clientConnections(int storeDescriptors) {
+        long left = limit - INTERNAL - storeDescriptors - (long) SIDE_KINDS * sideConnections();
+        return Math.max(1, left - surplusConnections(left));
+    }
+}
