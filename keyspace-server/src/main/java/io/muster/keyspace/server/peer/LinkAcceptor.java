@@ -1,9 +1,11 @@
 package io.muster.keyspace.server.peer;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
@@ -12,6 +14,8 @@ import org.eclipse.jetty.server.Connector;
 
 /// The acceptor of links on the peer port. It tells links from HTTP by their first bytes.
 final class LinkAcceptor extends AbstractConnectionFactory implements ConnectionFactory.Detecting {
+    static final int SILENT_MAX = 4;
+
     private final SocketLinks peers;
     private final Map<Long, Set<InboundLink>> open = new ConcurrentHashMap<>();
     private final Map<Long, InboundLink> speaking = new ConcurrentHashMap<>();
@@ -58,9 +62,14 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         }
     }
 
-    /// Records a link on which a member was accepted.
+    /// Records a link on which a member was accepted, and closes its oldest link without frames if it has too many.
     void welcomed(long from, InboundLink link) {
-        open.computeIfAbsent(from, _ -> ConcurrentHashMap.newKeySet()).add(link);
+        Set<InboundLink> links = open.computeIfAbsent(from, _ -> new CopyOnWriteArraySet<>());
+        links.add(link);
+        List<InboundLink> silent = links.stream()
+                .filter(each -> each.getEndPoint().isOpen() && !each.equals(speaking.get(from)))
+                .toList();
+        silent.reversed().stream().skip(SILENT_MAX).forEach(InboundLink::close);
     }
 
     /// Closes the links of a member.

@@ -87,6 +87,26 @@ class HostileLinksTest {
         }
     }
 
+    @Test
+    void linksThatStaySilentAfterTheirHelloAreLimited() throws Exception {
+        List<Socket> silent = new ArrayList<>();
+        try (PeerLinks _ = peers(Duration.ofMinutes(10))) {
+            for (int i = 0; i <= LinkAcceptor.SILENT_MAX; i++) {
+                silent.add(connect());
+                silent.getLast().getOutputStream().write(hello());
+                assertEquals(Hello.WELCOME, silent.getLast().getInputStream().readNBytes(2)[0]);
+            }
+
+            assertDisconnected(silent.getFirst());
+            silent.get(1).setSoTimeout(1);
+            assertThrows(SocketTimeoutException.class, silent.get(1).getInputStream()::read);
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
+    }
+
     private static Socket connect() throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), PORT);
         // Below Jetty's idle timeout, which would also end a silent connection.
