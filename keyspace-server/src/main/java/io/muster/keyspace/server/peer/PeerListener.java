@@ -6,9 +6,9 @@ import io.muster.keyspace.server.web.ChannelConnector;
 import io.muster.keyspace.server.web.HttpServerSetup;
 import io.muster.keyspace.server.web.PortUsage;
 import io.muster.keyspace.server.web.SlowClientCheck;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.server.ConnectionFactory;
@@ -46,7 +46,13 @@ final class PeerListener implements AutoCloseable {
             if (listen.tls() != null) {
                 protocols.addFirst(listen.tls().before(protocols.getFirst().getProtocol()));
             }
-            server.addConnector(connector(server, listen.address(), protocols.toArray(ConnectionFactory[]::new)));
+            server.addConnector(new ChannelConnector(
+                    server,
+                    null,
+                    1,
+                    usage,
+                    () -> ListenSockets.bind(listen.address()),
+                    protocols.toArray(ConnectionFactory[]::new)));
         }
         server.setHandler(PeerHttp.of(settings, usage));
         for (int i = 0; i < addresses.size(); i++) {
@@ -73,18 +79,6 @@ final class PeerListener implements AutoCloseable {
         stop(server);
     }
 
-    private static ServerConnector connector(Server server, SocketAddress address, ConnectionFactory[] protocols) {
-        if (!(address instanceof InetSocketAddress inet)) {
-            return new ChannelConnector(server, null, 1, () -> ListenSockets.bind(address), protocols);
-        }
-        // The selector thread also accepts connections, because peers connect seldom.
-        ServerConnector connector = new ServerConnector(server, null, null, null, 0, 1, protocols);
-        connector.setHost(inet.getHostString());
-        connector.setPort(inet.getPort());
-        connector.setReuseAddress(true);
-        return connector;
-    }
-
     private static List<SocketAddress> places(List<PeerPort.Listen> addresses) {
         return addresses.stream().map(PeerPort.Listen::address).toList();
     }
@@ -94,7 +88,7 @@ final class PeerListener implements AutoCloseable {
             connector.open();
         } catch (Exception e) {
             stop(server);
-            String reason = e.getCause() instanceof BindException bind ? bind.getMessage() : e.getMessage();
+            String reason = e instanceof UnresolvedAddressException ? "unknown host" : e.getMessage();
             String place = address instanceof InetSocketAddress inet
                     ? inet.getHostString() + ":" + inet.getPort()
                     : address.toString();

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// socket and has other end points, so the limits of a port would not apply to it.
 public class ChannelConnector extends ServerConnector {
     private final HttpServerSetup.SocketSource source;
+    private final Doorway doorway;
     private final Semaphore accepting = new Semaphore(1, true);
     private volatile @Nullable ServerSocketChannel channel;
     private volatile boolean unix;
@@ -28,10 +29,18 @@ public class ChannelConnector extends ServerConnector {
             Server server,
             @Nullable Executor executor,
             int selectors,
+            PortUsage usage,
             HttpServerSetup.SocketSource source,
             ConnectionFactory... protocols) {
         super(server, executor, null, null, 1, selectors, protocols);
         this.source = source;
+        this.doorway = new Doorway(usage);
+    }
+
+    @Override
+    protected void doStart() throws Exception {
+        getSelectorManager().addEventListener(doorway);
+        super.doStart();
     }
 
     @Override

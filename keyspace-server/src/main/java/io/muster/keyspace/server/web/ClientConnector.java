@@ -9,18 +9,14 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.SelectableChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.ManagedSelector;
-import org.eclipse.jetty.io.SelectorManager;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -49,18 +45,19 @@ public final class ClientConnector extends ChannelConnector {
     private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
 
     /// @param usage the usage of the port
-    ClientConnector(Server server, HttpConfiguration http, HttpServerSetup.Listener listener, PortUsage usage) {
+    ClientConnector(
+            Server server, HttpConfiguration http, HttpServerSetup.Listener listener, int selectors, PortUsage usage) {
         super(
                 server,
                 new Resuming(server),
-                -1,
+                selectors,
+                usage,
                 listener.socket(),
                 factories(new VerbatimConnection.Factory(http, usage), listener.tls()));
         ServerTls tls = listener.tls();
         this.grpcOnly = listener.grpcOnly();
         this.usage = usage;
         this.handshakeMayBlock = tls != null && tls.handshakeMayBlock();
-        getSelectorManager().addEventListener(new Doorway(usage));
     }
 
     @Override
@@ -179,44 +176,6 @@ public final class ClientConnector extends ChannelConnector {
         /// Runs a task on the thread of this end point's selector.
         void run(Runnable task) {
             selector.submit(_ -> task.run());
-        }
-    }
-
-    /// The limit of connections that are accepted at the same time. They are as few as keep the selector
-    /// busy, so that a crowd of new clients does not delay the connected ones. The other clients wait in the
-    /// system's queue, and a moment longer when the port is full. Rejecting them must not cost the connected
-    /// clients more than the limit saves.
-    private static final class Doorway implements SelectorManager.AcceptListener {
-        private static final int AT_ONCE = 8;
-        private static final Duration PAUSE_WHEN_FULL = Duration.ofNanos(500_000);
-
-        private final Semaphore room = new Semaphore(AT_ONCE);
-        private final PortUsage usage;
-
-        Doorway(PortUsage usage) {
-            this.usage = usage;
-        }
-
-        @Override
-        public void onAccepting(SelectableChannel channel) {
-            try {
-                if (usage.connections.isReached()) {
-                    Thread.sleep(PAUSE_WHEN_FULL);
-                }
-                room.acquire();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // the connector is stopping
-            }
-        }
-
-        @Override
-        public void onAccepted(SelectableChannel channel) {
-            room.release();
-        }
-
-        @Override
-        public void onAcceptFailed(SelectableChannel channel, Throwable cause) {
-            room.release();
         }
     }
 

@@ -19,6 +19,13 @@ public record FileDescriptors(long limit) {
     private static final int SURPLUS_SHARE = 20;
     private static final int SURPLUS_MAX = 1_000;
 
+    // A selector has two descriptors, and both the client port and the metrics port have selectors.
+    private static final int SELECTOR_COST = 4;
+    private static final int SELECTOR_SHARE = 256;
+    private static final int SELECTORS_MAX = 64;
+    // Jetty's own maximum for the port's thread pool.
+    private static final int URL_SELECTORS_MAX = 15;
+
     public static FileDescriptors ofProcess() {
         long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount()
@@ -36,8 +43,23 @@ public record FileDescriptors(long limit) {
         return Math.clamp(served / SURPLUS_SHARE, sideConnections(), SURPLUS_MAX);
     }
 
+    /// The selectors for each of a port's URLs; -1 if Jetty's default of one per two processors fits.
+    int selectors(int urls, int processors) {
+        return urls * (processors / 2) <= selectorsPerPort()
+                ? -1
+                : Math.clamp(selectorsPerPort() / urls, 1, URL_SELECTORS_MAX);
+    }
+
+    private int selectorsPerPort() {
+        return Math.clamp(limit / SELECTOR_SHARE, 1, SELECTORS_MAX);
+    }
+
     long clientConnections(int storeDescriptors) {
-        long left = limit - INTERNAL - storeDescriptors - (long) SIDE_KINDS * sideConnections();
+        long left = limit
+                - INTERNAL
+                - storeDescriptors
+                - (long) SIDE_KINDS * sideConnections()
+                - (long) SELECTOR_COST * selectorsPerPort();
         return Math.max(1, left - surplusConnections(left));
     }
 }

@@ -14,10 +14,10 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
-import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ProcessorUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The setup of every HTTP port of Muster: as lenient as Go's server, economical with memory, and patient
@@ -84,9 +84,11 @@ public final class HttpServerSetup {
             usage.refusedByJetty(status(request));
             return answerError(request, response, callback);
         }));
+        int selectors = FileDescriptors.ofProcess().selectors(listeners.size(), ProcessorUtils.availableProcessors());
         for (Listener listener : listeners) {
             config.jetty.addConnector((server, http) -> {
-                ServerConnector connector = connector(server, http, listener, usage);
+                ServerConnector connector = new ClientConnector(server, http, listener, selectors, usage);
+                connector.setIdleTimeout(IDLE_MAX.toMillis());
                 if (http2 != null) {
                     connector.addConnectionFactory(new Http2Clients(http2));
                 }
@@ -112,13 +114,6 @@ public final class HttpServerSetup {
         http.setSendServerVersion(false);
         // Otherwise every connection that is used again keeps some 100 KB of header values.
         http.setHeaderCacheSize(0);
-    }
-
-    private static ServerConnector connector(
-            Server server, HttpConfiguration http, Listener listener, PortUsage usage) {
-        ServerConnector connector = new ClientConnector(server, http, listener, usage);
-        connector.setIdleTimeout(IDLE_MAX.toMillis());
-        return connector;
     }
 
     /// Responds to requests that Jetty itself rejects, such as one with a malformed request line.

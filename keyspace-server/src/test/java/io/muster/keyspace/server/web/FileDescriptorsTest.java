@@ -1,0 +1,26 @@
+package io.muster.keyspace.server.web;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.junit.jupiter.api.Test;
+
+class FileDescriptorsTest {
+    @Test
+    void aLowLimitReducesConnectionsAndSelectors() {
+        FileDescriptors descriptors = new FileDescriptors(1024);
+
+        assertEquals(623, descriptors.clientConnections(128));
+        assertEquals(25, descriptors.sideConnections());
+        assertEquals(1, descriptors.selectors(4, 32));
+    }
+
+    @Test
+    void theLimitOfTheSystemdUnitsKeepsTheDefaults() {
+        FileDescriptors descriptors = new FileDescriptors(40_000);
+
+        assertTrue(descriptors.clientConnections(1024) >= ClientLimits.DEFAULT.connections());
+        assertEquals(100, descriptors.sideConnections());
+        assertEquals(-1, descriptors.selectors(4, 32));
+    }
+}
