@@ -2,6 +2,7 @@ package io.muster.keyspace.server.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.server.web.FileDescriptors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// while this member was away.
 public final class SocketLinks implements PeerLinks {
     /// The most links to members that this one does not know.
-    static final int STRANGERS_MAX = 16;
+    static final int STRANGERS_MAX = FileDescriptors.ofProcess().unknownPeers();
 
     private final PeerSettings settings;
     private final FrameFilter filter;

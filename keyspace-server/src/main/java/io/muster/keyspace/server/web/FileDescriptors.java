@@ -7,7 +7,7 @@ import java.lang.management.ManagementFactory;
 ///
 /// @param limit as in `ulimit -n`
 public record FileDescriptors(long limit) {
-    // As in etcd: for the log, the Raft connections and the runtime.
+    // As in etcd: for the log and the runtime.
     private static final int INTERNAL = 150;
 
     // Metrics, peer HTTP, and peer connections whose protocol is not known yet.
@@ -26,6 +26,12 @@ public record FileDescriptors(long limit) {
     // Jetty's own maximum for the port's thread pool.
     private static final int URL_SELECTORS_MAX = 15;
 
+    // The sockets and selectors for one peer, with all its unused connections.
+    private static final int PEER_COST = 10;
+    private static final int PEER_SHARE = 128;
+    private static final int UNKNOWN_PEERS_MIN = 4;
+    private static final int UNKNOWN_PEERS_MAX = 16;
+
     public static FileDescriptors ofProcess() {
         long limit = ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
                 ? system.getMaxFileDescriptorCount()
@@ -36,6 +42,11 @@ public record FileDescriptors(long limit) {
     /// The limit for each kind of connection to the metrics and peer ports.
     public int sideConnections() {
         return Math.clamp(limit / SIDE_SHARE, SIDE_MIN, SIDE_MAX);
+    }
+
+    /// The limit for peers that are not in the member's list. Half as many known peers are planned for.
+    public int unknownPeers() {
+        return Math.clamp(limit / PEER_SHARE, UNKNOWN_PEERS_MIN, UNKNOWN_PEERS_MAX);
     }
 
     /// How many connections beyond `served` stay open only to be rejected.
@@ -59,7 +70,8 @@ public record FileDescriptors(long limit) {
                 - INTERNAL
                 - storeDescriptors
                 - (long) SIDE_KINDS * sideConnections()
-                - (long) SELECTOR_COST * selectorsPerPort();
+                - (long) SELECTOR_COST * selectorsPerPort()
+                - (long) PEER_COST * unknownPeers() * 3 / 2;
         return Math.max(1, left - surplusConnections(left));
     }
 }

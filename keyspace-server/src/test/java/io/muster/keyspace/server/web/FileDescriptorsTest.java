@@ -10,7 +10,8 @@ class FileDescriptorsTest {
     void aLowLimitReducesConnectionsAndSelectors() {
         FileDescriptors descriptors = new FileDescriptors(1024);
 
-        assertEquals(623, descriptors.clientConnections(128));
+        assertEquals(509, descriptors.clientConnections(128));
+        assertEquals(8, descriptors.unknownPeers());
         assertEquals(25, descriptors.sideConnections());
         assertEquals(1, descriptors.selectors(4, 32));
     }
@@ -20,6 +21,7 @@ class FileDescriptorsTest {
         FileDescriptors descriptors = new FileDescriptors(40_000);
 
         assertTrue(descriptors.clientConnections(1024) >= ClientLimits.DEFAULT.connections());
+        assertEquals(16, descriptors.unknownPeers());
         assertEquals(100, descriptors.sideConnections());
         assertEquals(-1, descriptors.selectors(4, 32));
     }
