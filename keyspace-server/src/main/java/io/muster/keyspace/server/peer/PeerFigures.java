@@ -11,8 +11,10 @@ import io.muster.keyspace.server.webclient.WebResponse;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +31,8 @@ public final class PeerFigures implements AutoCloseable {
                 new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
 
+    // Concurrent callers share a request, so that clients cannot make this member open a connection each.
+    private final Map<MemberInfo, CompletableFuture<Optional<MemberFigures>>> pending = new ConcurrentHashMap<>();
     private final @Nullable ClientTls tls;
     private @Nullable WebClient web;
 
@@ -44,8 +48,20 @@ public final class PeerFigures implements AutoCloseable {
     /// Asks a member. Completes within a few seconds, empty when it does not answer or does not know the question.
     public CompletableFuture<Optional<MemberFigures>> ask(MemberInfo member) {
         var answer = new CompletableFuture<Optional<MemberFigures>>();
-        Thread.ofVirtual().name("figures").start(() -> answer.complete(wait(member)));
-        return answer;
+        var earlier = pending.putIfAbsent(member, answer);
+        if (earlier != null) {
+            return earlier.copy();
+        }
+        Thread.ofVirtual().name("figures").start(() -> {
+            Optional<MemberFigures> figures;
+            try {
+                figures = wait(member);
+            } finally {
+                var _ = pending.remove(member);
+            }
+            answer.complete(figures);
+        });
+        return answer.copy();
     }
 
     @Override
