@@ -43,7 +43,7 @@ public final class ProxyPort implements AutoCloseable {
         this.endpoints = endpoints;
         this.meters = meters;
         this.forwarder = new Forwarder(endpoints, settings, tls, meters);
-        PortUsage usage = PortUsage.ofPort(clients.limits(), meters);
+        PortUsage usage = PortUsage.ofProxyPort(clients.limits(), meters);
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
         ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
         routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);

@@ -65,6 +65,12 @@ public record FileDescriptors(long limit) {
         return Math.clamp(limit / SELECTOR_SHARE, 1, SELECTORS_MAX);
     }
 
+    /// A proxy has no peers and no store, but a second connection for each request.
+    long proxyConnections() {
+        long left = limit - INTERNAL - (long) SELECTOR_COST * selectorsPerPort();
+        return Math.max(1, (left - surplusConnections(left)) / 2);
+    }
+
     long clientConnections(int storeDescriptors) {
         long left = limit
                 - INTERNAL

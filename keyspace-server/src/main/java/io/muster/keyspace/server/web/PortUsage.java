@@ -96,7 +96,14 @@ public final class PortUsage {
 
     /// The usage of a member's client port, which leaves `storeDescriptors` to the v3 store.
     public static PortUsage ofPort(ClientLimits limits, int storeDescriptors, MeterRegistry meters) {
-        return new PortUsage(limits.withConnections(openable(limits.connections(), storeDescriptors)), meters);
+        long most = FileDescriptors.ofProcess().clientConnections(storeDescriptors);
+        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), meters);
+    }
+
+    /// The usage of a proxy's client port.
+    public static PortUsage ofProxyPort(ClientLimits limits, MeterRegistry meters) {
+        long most = FileDescriptors.ofProcess().proxyConnections();
+        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), meters);
     }
 
     /// The usage of a metrics or peer port. It shares nothing with the client port, so it serves when that is full.
@@ -181,9 +188,7 @@ public final class PortUsage {
         }
     }
 
-    private static int openable(int connections, int storeDescriptors) {
-        FileDescriptors descriptors = FileDescriptors.ofProcess();
-        long most = descriptors.clientConnections(storeDescriptors);
+    private static int openable(int connections, long most) {
         if (connections <= most) {
             return connections;
         }
@@ -195,7 +200,7 @@ public final class PortUsage {
                 .log(
                         "file descriptor limit[{}] of this process allows {} client connections, not {}; raise it, or set"
                                 + " --max-connections",
-                        descriptors.limit(),
+                        FileDescriptors.ofProcess().limit(),
                         most,
                         connections);
         return (int) most;

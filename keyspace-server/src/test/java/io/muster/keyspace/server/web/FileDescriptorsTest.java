@@ -11,6 +11,7 @@ class FileDescriptorsTest {
         FileDescriptors descriptors = new FileDescriptors(1024);
 
         assertEquals(509, descriptors.clientConnections(128));
+        assertEquals(408, descriptors.proxyConnections());
         assertEquals(8, descriptors.unknownPeers());
         assertEquals(25, descriptors.sideConnections());
         assertEquals(1, descriptors.selectors(4, 32));
