@@ -96,7 +96,11 @@ public final class ClusterEndpoints implements AutoCloseable {
                     boolean _ = hurry.tryAcquire(rest.toMillis(), TimeUnit.MILLISECONDS);
                 }
                 hurry.drainPermits();
-                look();
+                try {
+                    look();
+                } catch (RuntimeException e) {
+                    LOG.warn("cannot refresh the endpoints; continuing with {}: {}", clientUrls, Reason.of(e));
+                }
             }
         } catch (InterruptedException e) {
             LOG.debug("stopped asking the members");

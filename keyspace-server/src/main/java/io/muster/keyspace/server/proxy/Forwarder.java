@@ -29,6 +29,7 @@ final class Forwarder implements AutoCloseable {
         this.settings = settings;
         this.meters = new ProxyMeters(meters);
         this.http = BareClient.over(tls.forJetty(), "proxy-client", settings.dialTimeout());
+        http.getHttpClientTransport().setConnectionPoolFactory(MemberConnectionPool::new);
         http.setRequestBufferSize(16 << 10);
         http.setUseInputDirectByteBuffers(false);
         http.setUseOutputDirectByteBuffers(false);
