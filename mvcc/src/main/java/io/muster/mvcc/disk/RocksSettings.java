@@ -1,5 +1,6 @@
 package io.muster.mvcc.disk;
 
+import io.muster.admission.StoreDescriptors;
 import io.muster.mvcc.backend.Table;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,7 @@ final class RocksSettings implements AutoCloseable {
                 // one flush and two compactions, so that a manual compaction does not stall writes
                 .setMaxBackgroundJobs(3)
                 // a reader keeps every file open, because a writer may delete it
-                .setMaxOpenFiles(mode == Database.Mode.READ ? -1 : OpenFiles.perDatabase())
+                .setMaxOpenFiles(mode == Database.Mode.READ ? -1 : StoreDescriptors.perDatabase())
                 // each shard rounds its part of that limit up
                 .setTableCacheNumshardbits(4)
                 .setMaxFileOpeningThreads(1)
