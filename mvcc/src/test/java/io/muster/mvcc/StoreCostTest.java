@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts what requests read and write.
@@ -185,6 +186,20 @@ class StoreCostTest {
         backend.reset();
         assertFalse(driver.store.purge());
         assertEquals(0, backend.scans + backend.gets + backend.writes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 100, 250", "8, 100, 250", "150, 300, 600", "2000, 700, 900"})
+    void purgeStepGrowsWithTheWritesSinceThePreviousStep(int writes, int fewestChanges, int mostChanges) {
+        driver.fill("k", KEYS, "1");
+        driver.apply(delete("k", "l"), compact(3));
+        assertTrue(driver.store.purge());
+
+        driver.fill("n", writes, "");
+        backend.reset();
+        assertTrue(driver.store.purge());
+
+        assertBetween(fewestChanges, mostChanges, backend.steps);
     }
 
     @Test
