@@ -41,13 +41,15 @@ final class LargeStoreTrial implements Trial {
     private static final Row JOIN = Row.lower("join", "a member joins 2 GB under writes, s");
     private static final Row ELECTIONS = Row.lower("join-elections", "  elections");
     private static final Row WAIT = Row.lower("compact-wait", "compacting 90 % of 2 GB: slowest write, ms");
+    private static final Row P99 = Row.lower("compact-p99", "  p99 latency, ms");
+    private static final Row FSYNC = Row.lower("compact-fsync", "  slowest fsync of an unrelated file, ms");
     private static final Row FAILED = Row.lower("compact-failed", "  failed writes");
     private static final Row BEFORE = Row.lower("compact-before", "  data directory before, MB");
     private static final Row AFTER = Row.lower("compact-after", "  data directory 150 s after, without defrag, MB");
 
     @Override
     public List<Row> rows() {
-        return List.of(RESTART, JOIN, ELECTIONS, WAIT, FAILED, BEFORE, AFTER);
+        return List.of(RESTART, JOIN, ELECTIONS, WAIT, P99, FSYNC, FAILED, BEFORE, AFTER);
     }
 
     @Override
@@ -75,7 +77,7 @@ final class LargeStoreTrial implements Trial {
                     stage.progress("adding a member to " + peer);
                     join(stage, peer, server, writers);
                 }
-                if (stage.wants(WAIT, FAILED, AFTER)) {
+                if (stage.wants(WAIT, P99, FSYNC, FAILED, AFTER)) {
                     // A virtual machine that returns this cache to its host stalls its disk meanwhile.
                     store.evict();
                     // The leader deletes the snapshot that it sent only after further writes.
@@ -147,10 +149,13 @@ final class LargeStoreTrial implements Trial {
         var request = CompactionRequest.newBuilder()
                 .setRevision(Calls.header(url).getRevision())
                 .setPhysical(true);
-        Load.Result writes = writers.until(
-                CompletableFuture.runAsync(() -> Calls.call(url, request.build(), CompactionResponse.class))
-                        .thenCompose(_ -> after(SECONDS_AFTER_COMPACTION)));
+        var end = CompletableFuture.runAsync(() -> Calls.call(url, request.build(), CompactionResponse.class))
+                .thenCompose(_ -> after(SECONDS_AFTER_COMPACTION));
+        var fsync = FsyncProbe.slowestUntil(end, writers.store().folder().resolve("probe"));
+        Load.Result writes = writers.until(end);
         stage.results().add(WAIT, peer, writes.slowest().toNanos() / 1e6);
+        stage.results().add(P99, peer, writes.p99().toNanos() / 1e6);
+        stage.results().add(FSYNC, peer, fsync.join().toNanos() / 1e6);
         stage.results().add(FAILED, peer, (double) writes.failed());
         stage.results().add(AFTER, peer, writers.store().diskMegabytes());
     }

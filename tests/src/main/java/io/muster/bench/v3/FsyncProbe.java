@@ -1,0 +1,42 @@
+package io.muster.bench.v3;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+
+/// Detects stalls of a whole disk by timing the fsyncs of a small file.
+final class FsyncProbe {
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private FsyncProbe() {}
+
+    static CompletableFuture<Duration> slowestUntil(Future<?> end, Path file) {
+        return CompletableFuture.supplyAsync(
+                () -> measure(end, file), Thread.ofPlatform().daemon()::start);
+    }
+
+    private static Duration measure(Future<?> end, Path file) {
+        long slowest = 0;
+        try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
+            while (!end.isDone()) {
+                long start = System.nanoTime();
+                channel.write(ByteBuffer.allocate(512), 0);
+                channel.force(false);
+                slowest = Math.max(slowest, System.nanoTime() - start);
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot write " + file, e);
+        }
+        return Duration.ofNanos(slowest);
+    }
+}
