@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.containers.wait.strategy.WaitAllStrategy;
 
 /// A discovery server and members that found each other through it, each in a container on a network of their own.
 /// What a member keeps lies in a volume, so that another container can go on with it.
@@ -22,6 +23,8 @@ final class ContainerCluster implements AutoCloseable {
     private static final int CLIENT_PORT = 2379;
     private static final int DISCOVERY_PORT = 8087;
     private static final String DATA = "/var/lib/etcd";
+    /// Enough for the report of a failed discovery, and too few to reach back to an earlier start.
+    private static final int LAST_LINES = 5;
 
     private final PrivateNetwork network;
     private final List<GenericContainer<?>> containers = new ArrayList<>();
@@ -86,6 +89,31 @@ final class ContainerCluster implements AutoCloseable {
             members.add(member(number, image));
         }
         Concurrently.forEach(members, member -> member.container().handle().start());
+        awaitStart(members);
+    }
+
+    private static void awaitStart(List<Member> starting) {
+        Eventually.await("the start of the members", LIMIT, () -> {
+            starting.forEach(member -> keepRunning(member.container()));
+            return starting.stream().allMatch(member -> member.client().healthy());
+        });
+    }
+
+    /// Like etcd, a member exits if its first discovery request takes five seconds, which a busy host can cause. On a
+    /// machine, systemd restarts it. Any other exit is a failure.
+    private static void keepRunning(Container member) {
+        var state = member.handle().getCurrentContainerInfo().getState();
+        if (Boolean.TRUE.equals(state.getRunning())) {
+            return;
+        }
+        List<String> log = member.handle().getLogs().lines().toList();
+        String end = String.join("\n", log.subList(Math.max(0, log.size() - LAST_LINES), log.size()));
+        String report = member.name() + " exited with status " + state.getExitCodeLong() + ":\n" + end;
+        if (!end.contains("discovery: context deadline exceeded")) {
+            throw new Eventually.Hopeless(report);
+        }
+        System.out.println("restarting, because " + report);
+        member.startAgain();
     }
 
     /// A container on the cluster's network that counts as started once `/health` succeeds on its port. It is removed
@@ -170,11 +198,14 @@ final class ContainerCluster implements AutoCloseable {
         Member next = member(member.number(), image);
         members.set(member.number() - 1, next);
         next.container().handle().start();
+        awaitStart(List.of(next));
     }
 
     private Member member(int number, String image) {
         String name = "core-0" + number;
         GenericContainer<?> container = container(image, name, CLIENT_PORT)
+                // Empty: Testcontainers would not notice an exit, so awaitStart waits instead.
+                .waitingFor(new WaitAllStrategy())
                 .withCommand(
                         "--name=" + name,
                         "--data-dir=" + DATA + "/data",
