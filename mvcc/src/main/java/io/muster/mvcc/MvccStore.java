@@ -27,6 +27,7 @@ public final class MvccStore {
     private final RecentKeys tables;
     private final UndoLog undo;
     private final Purger purger;
+    private final PurgePace pace = new PurgePace();
     private final RangeCounts counts = new RangeCounts();
     private StoredState stored;
 
@@ -120,7 +121,11 @@ public final class MvccStore {
     ///
     /// @return whether more is left
     public boolean purge() {
-        return purger.step(stored.totals());
+        boolean more = purger.step(stored.totals(), pace.nextStep(tables.changes()));
+        if (!more) {
+            pace.finish();
+        }
+        return more;
     }
 
     /// See [Purger#garbageBytes].

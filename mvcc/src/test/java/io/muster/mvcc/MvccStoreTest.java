@@ -126,7 +126,7 @@ class MvccStoreTest {
             assertEquals(3, driver.revision());
             assertEquals(hash, driver.read(MvccView::hash));
         }
-        assertBetween(3, 10, steps);
+        assertBetween(3, 20, steps);
         assertBelow(before / 2, backend.diskBytes());
         assertEquals(4, driver.entry(put("a", "")).revisions().getFirst().number());
     }

@@ -189,17 +189,26 @@ class StoreCostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 100, 250", "8, 100, 250", "150, 300, 600", "2000, 700, 900"})
-    void purgeStepGrowsWithTheWritesSinceThePreviousStep(int writes, int fewestChanges, int mostChanges) {
-        driver.fill("k", KEYS, "1");
-        driver.apply(delete("k", "l"), compact(3));
-        assertTrue(driver.store.purge());
+    @CsvSource({"0, 0, 180, 180", "8, 16000, 180, 180", "150, 0, 300, 180", "600, 0, 790, 400"})
+    void purgeStepsGrowOnlyWithTheNumberOfConcurrentChanges(int puts, int valueBytes, int next, int afterNext) {
+        for (int pass = 0; pass < 2; pass++) {
+            driver.fill("k", KEYS, "1");
+            driver.apply(delete("k", "l"));
+            driver.apply(compact(driver.revision()));
+            assertPurgeStep(180);
 
-        driver.fill("n", writes, "");
+            driver.fill("n", puts, "v".repeat(valueBytes));
+            assertPurgeStep(next);
+            assertPurgeStep(afterNext);
+            assertPurgeStep(180);
+            driver.purge();
+        }
+    }
+
+    private void assertPurgeStep(int changes) {
         backend.reset();
         assertTrue(driver.store.purge());
-
-        assertBetween(fewestChanges, mostChanges, backend.steps);
+        assertEquals(changes + 1, backend.steps, "the purged changes and the next one");
     }
 
     @Test

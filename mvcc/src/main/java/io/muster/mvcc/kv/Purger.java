@@ -14,11 +14,7 @@ import java.util.List;
 public final class Purger {
     private static final byte[] PROGRESS = "purge".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] RECLAIMED = "reclaimed".getBytes(StandardCharsets.US_ASCII);
-    private static final int MIN_STEP_BYTES = 32 << 10;
-    private static final int MAX_STEP_BYTES = 128 << 10;
-    /// A step counts up to 2.5 times as many bytes for a change as [Totals] does.
-    private static final int STEP_BYTES_PER_WRITTEN_BYTE = 8;
-
+    private static final int STEP_BYTES = 128 << 10;
     private static final long MIN_GARBAGE_BYTES = 32 << 20;
 
     /// The next change of the pass up to revision `target`.
@@ -38,7 +34,6 @@ public final class Purger {
 
     private final Backend backend;
     private Progress progress = new Progress(0, 1, 0);
-    private long writtenAtLastStep;
 
     public Purger(Backend backend) {
         this.backend = backend;
@@ -49,8 +44,8 @@ public final class Purger {
         }
     }
 
-    /// Makes one step, and returns whether more is left.
-    public boolean step(Totals totals) {
+    /// Makes one step of at most `maxChanges`, and returns whether more is left.
+    public boolean step(Totals totals, int maxChanges) {
         if (!isBehind(totals)) {
             return false;
         }
@@ -58,7 +53,7 @@ public final class Purger {
         long revision = progress.target();
         Progress from = progress.isDone() ? new Progress(totals.compactRevision(), revision, 0) : progress;
         List<Mutation> mutations = new ArrayList<>();
-        Progress next = collect(new Keys(backend, totals), from, stepBytes(totals), mutations);
+        Progress next = collect(new Keys(backend, totals), from, maxChanges, mutations);
         mutations.add(new Mutation(Table.META, PROGRESS, next.row()));
         backend.write(mutations);
         progress = next;
@@ -79,14 +74,6 @@ public final class Purger {
         backend.write(List.of(new Mutation(Table.META, RECLAIMED, row)));
     }
 
-    /// Writes wait for a step, so it grows only to stay ahead of them.
-    private int stepBytes(Totals totals) {
-        long written = totals.liveBytes() + totals.historyBytes();
-        long sinceLastStep = written - writtenAtLastStep;
-        writtenAtLastStep = written;
-        return Math.clamp(sinceLastStep * STEP_BYTES_PER_WRITTEN_BYTE, MIN_STEP_BYTES, MAX_STEP_BYTES);
-    }
-
     private long reclaimedBytes() {
         byte[] row = backend.get(Table.META, RECLAIMED);
         return row == null ? 0 : ByteBuffer.wrap(row).getLong();
@@ -96,13 +83,13 @@ public final class Purger {
         return !progress.isDone() || progress.target() < totals.compactRevision();
     }
 
-    private static Progress collect(Keys keys, Progress from, int stepBytes, List<Mutation> deletions) {
+    private static Progress collect(Keys keys, Progress from, int maxChanges, List<Mutation> deletions) {
         long target = from.target();
         try (Cursor rows = keys.changes(from.revision(), from.sub(), target)) {
             long bytes = 0;
-            while (rows.next()) {
+            for (int changes = 0; rows.next(); changes++) {
                 Change change = Change.read(rows);
-                if (bytes >= stepBytes) {
+                if (changes >= maxChanges || bytes >= STEP_BYTES) {
                     return new Progress(target, change.revision(), change.sub());
                 }
                 bytes += Version.heapBytes(change.key());
