@@ -9,7 +9,9 @@ import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.testcontainers.containers.GenericContainer;
@@ -23,8 +25,6 @@ final class ContainerCluster implements AutoCloseable {
     private static final int CLIENT_PORT = 2379;
     private static final int DISCOVERY_PORT = 8087;
     private static final String DATA = "/var/lib/etcd";
-    /// Enough for the report of a failed discovery, and too few to reach back to an earlier start.
-    private static final int LAST_LINES = 5;
 
     private final PrivateNetwork network;
     private final List<GenericContainer<?>> containers = new ArrayList<>();
@@ -93,21 +93,25 @@ final class ContainerCluster implements AutoCloseable {
     }
 
     private static void awaitStart(List<Member> starting) {
+        Map<String, Integer> logLengths = new HashMap<>();
         Eventually.await("the start of the members", LIMIT, () -> {
-            starting.forEach(member -> keepRunning(member.container()));
+            starting.forEach(member -> keepRunning(member.container(), logLengths));
             return starting.stream().allMatch(member -> member.client().healthy());
         });
     }
 
     /// Like etcd, a member exits if its first discovery request takes five seconds, which a busy host can cause. On a
     /// machine, systemd restarts it. Any other exit is a failure.
-    private static void keepRunning(Container member) {
+    ///
+    /// @param logLengths for each container's name, the length of its log at its previous exit
+    private static void keepRunning(Container member, Map<String, Integer> logLengths) {
         var state = member.handle().getCurrentContainerInfo().getState();
         if (Boolean.TRUE.equals(state.getRunning())) {
             return;
         }
-        List<String> log = member.handle().getLogs().lines().toList();
-        String end = String.join("\n", log.subList(Math.max(0, log.size() - LAST_LINES), log.size()));
+        String log = member.handle().getLogs();
+        String end = log.substring(logLengths.getOrDefault(member.name(), 0));
+        logLengths.put(member.name(), log.length());
         String report = member.name() + " exited with status " + state.getExitCodeLong() + ":\n" + end;
         if (!end.contains("discovery: context deadline exceeded")) {
             throw new Eventually.Hopeless(report);
