@@ -35,6 +35,7 @@ final class EntryApplier {
     private final EntryResponses responses = new EntryResponses();
     private final List<Revision> revisions = new ArrayList<>();
     private long freeEventBytes;
+    private long puts;
     private Totals totals;
     private long leaseBytes;
     private Alarms alarms;
@@ -76,6 +77,7 @@ final class EntryApplier {
         leaseBytes += changes.keep();
         totals = writer.keys().totals();
         freeEventBytes -= writer.eventBytes();
+        puts += writer.puts();
         if (!writer.events().isEmpty()) {
             revisions.add(new Revision(totals.revision(), writer.events()));
         }
@@ -84,6 +86,10 @@ final class EntryApplier {
 
     List<Revision> revisions() {
         return revisions;
+    }
+
+    long puts() {
+        return puts;
     }
 
     StoredState commit(long raftIndex) {

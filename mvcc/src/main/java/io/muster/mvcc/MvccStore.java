@@ -27,7 +27,6 @@ public final class MvccStore {
     private final RecentKeys tables;
     private final UndoLog undo;
     private final Purger purger;
-    private final PurgePace pace = new PurgePace();
     private final RangeCounts counts = new RangeCounts();
     private StoredState stored;
 
@@ -85,6 +84,7 @@ public final class MvccStore {
                 results.add(entry.apply(command));
             }
             after = entry.commit(raftIndex);
+            purger.countPuts(entry.puts());
             return new Applied(results, entry.revisions());
         } finally {
             if (undo.parts() == 0) {
@@ -121,11 +121,7 @@ public final class MvccStore {
     ///
     /// @return whether more is left
     public boolean purge() {
-        boolean more = purger.step(stored.totals(), pace.nextStep(tables.changes()));
-        if (!more) {
-            pace.finish();
-        }
-        return more;
+        return purger.step(stored.totals());
     }
 
     /// See [Purger#garbageBytes].

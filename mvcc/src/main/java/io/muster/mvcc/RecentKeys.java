@@ -25,7 +25,6 @@ final class RecentKeys implements TableReader {
     private final RowCache keys = new RowCache(MAX_BYTES / 4, USUAL_KEY_ROW_BYTES);
     private final RowCache values = new RowCache(MAX_BYTES / 4 * 3, USUAL_VALUE_ROW_BYTES);
     private long writes;
-    private long changes;
 
     RecentKeys(Backend backend) {
         this.backend = backend;
@@ -47,9 +46,6 @@ final class RecentKeys implements TableReader {
             writes++;
             for (Mutation mutation : mutations) {
                 remember(writes, mutation.table(), mutation.key(), mutation.value());
-                if (mutation.table() == Table.REVISIONS) {
-                    changes++;
-                }
             }
         }
     }
@@ -57,11 +53,6 @@ final class RecentKeys implements TableReader {
     /// The number of writes so far.
     synchronized long writes() {
         return writes;
-    }
-
-    /// The number of puts and deletions of keys in those writes. One that was rolled back counts twice.
-    synchronized long changes() {
-        return changes;
     }
 
     /// Puts the cache in front of a reader. For any thread.

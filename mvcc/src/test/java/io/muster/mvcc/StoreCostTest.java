@@ -189,20 +189,30 @@ class StoreCostTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0, 180, 180", "8, 16000, 180, 180", "150, 0, 300, 180", "600, 0, 790, 400"})
-    void purgeStepsGrowOnlyWithTheNumberOfConcurrentChanges(int puts, int valueBytes, int next, int afterNext) {
+    @CsvSource({"0, 0, 180", "8, 16000, 180", "150, 0, 450"})
+    void purgeStepsGrowOnlyWithTheNumberOfConcurrentPuts(int puts, int valueBytes, int changes) {
         for (int pass = 0; pass < 2; pass++) {
             driver.fill("k", KEYS, "1");
-            driver.apply(delete("k", "l"));
             driver.apply(compact(driver.revision()));
             assertPurgeStep(180);
 
             driver.fill("n", puts, "v".repeat(valueBytes));
-            assertPurgeStep(next);
-            assertPurgeStep(afterNext);
+            driver.apply(delete("k", "l"));
+            assertPurgeStep(changes);
             assertPurgeStep(180);
             driver.purge();
         }
+    }
+
+    @Test
+    void purgeCatchesUpWithLargeBatchesOfWritesAndCompactions() {
+        int rounds = 0;
+        do {
+            assertBetween(0, 6, rounds++);
+            driver.fill("k", KEYS, "1");
+            driver.apply(delete("k", "l"), put("a", ""));
+            driver.apply(compact(driver.revision()));
+        } while (driver.store.purge());
     }
 
     private void assertPurgeStep(int changes) {

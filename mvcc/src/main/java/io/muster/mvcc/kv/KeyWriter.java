@@ -32,6 +32,7 @@ public final class KeyWriter {
     private Keys keys;
     private long eventBytes;
     private int changes;
+    private int puts;
 
     /// Starts a command.
     ///
@@ -59,6 +60,10 @@ public final class KeyWriter {
         return eventBytes;
     }
 
+    public int puts() {
+        return puts;
+    }
+
     public Result<PutResponse> put(PutRequest request, ResponseMemory memory) {
         if (request.getLease() != 0 && !Leases.exists(tables, request.getLease())) {
             return V3Error.LEASE_NOT_FOUND.result();
@@ -84,6 +89,7 @@ public final class KeyWriter {
         long number = before == null ? 1 : before.number() + 1;
         var after = new Version(request.getKey(), create, revision, changes, number, lease, value.size());
         change(request.getKey(), before, after, value.toByteArray());
+        puts++;
         return Result.of(response.setHeader(keys.header()).build());
     }
 

@@ -14,7 +14,11 @@ import java.util.List;
 public final class Purger {
     private static final byte[] PROGRESS = "purge".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] RECLAIMED = "reclaimed".getBytes(StandardCharsets.US_ASCII);
-    private static final int STEP_BYTES = 128 << 10;
+    private static final int BATCH_BYTES = 128 << 10;
+    // Writes wait for a step.
+    private static final int MIN_STEP_CHANGES = 180;
+    // A put causes at most two changes: itself, and the deletion of its key.
+    private static final int CHANGES_PER_PUT = 3;
     private static final long MIN_GARBAGE_BYTES = 32 << 20;
 
     /// The next change of the pass up to revision `target`.
@@ -34,6 +38,8 @@ public final class Purger {
 
     private final Backend backend;
     private Progress progress = new Progress(0, 1, 0);
+    private boolean running;
+    private long dueChanges;
 
     public Purger(Backend backend) {
         this.backend = backend;
@@ -44,20 +50,24 @@ public final class Purger {
         }
     }
 
-    /// Makes one step of at most `maxChanges`, and returns whether more is left.
-    public boolean step(Totals totals, int maxChanges) {
-        if (!isBehind(totals)) {
-            return false;
+    /// Lengthens the next step of a running purge, so that no rate of writes outruns it.
+    public void countPuts(long puts) {
+        if (running) {
+            dueChanges += puts * CHANGES_PER_PUT;
         }
-        // A new pass starts with the previous target, whose events were kept.
-        long revision = progress.target();
-        Progress from = progress.isDone() ? new Progress(totals.compactRevision(), revision, 0) : progress;
-        List<Mutation> mutations = new ArrayList<>();
-        Progress next = collect(new Keys(backend, totals), from, maxChanges, mutations);
-        mutations.add(new Mutation(Table.META, PROGRESS, next.row()));
-        backend.write(mutations);
-        progress = next;
-        return isBehind(totals);
+    }
+
+    /// Makes one step, and returns whether more is left.
+    public boolean step(Totals totals) {
+        while (isBehind(totals)) {
+            dueChanges -= purgeBatch(totals, Math.max(MIN_STEP_CHANGES, dueChanges));
+            if (dueChanges <= 0) {
+                break;
+            }
+        }
+        dueChanges = 0;
+        running = isBehind(totals);
+        return running;
     }
 
     /// The bytes that were purged since [#reclaimed]; 0 unless they are worth rewriting the store for. That takes half
@@ -83,20 +93,30 @@ public final class Purger {
         return !progress.isDone() || progress.target() < totals.compactRevision();
     }
 
-    private static Progress collect(Keys keys, Progress from, int maxChanges, List<Mutation> deletions) {
+    /// Returns the number of purged changes.
+    private int purgeBatch(Totals totals, long maxChanges) {
+        // A new pass starts with the previous target, whose events were kept.
+        long revision = progress.target();
+        Progress from = progress.isDone() ? new Progress(totals.compactRevision(), revision, 0) : progress;
         long target = from.target();
-        try (Cursor rows = keys.changes(from.revision(), from.sub(), target)) {
-            long bytes = 0;
-            for (int changes = 0; rows.next(); changes++) {
+        Progress next = new Progress(target, target + 1, 0);
+        List<Mutation> mutations = new ArrayList<>();
+        int changes = 0;
+        try (Cursor rows = new Keys(backend, totals).changes(from.revision(), from.sub(), target)) {
+            for (long bytes = 0; rows.next(); changes++) {
                 Change change = Change.read(rows);
-                if (changes >= maxChanges || bytes >= STEP_BYTES) {
-                    return new Progress(target, change.revision(), change.sub());
+                if (changes >= maxChanges || bytes >= BATCH_BYTES) {
+                    next = new Progress(target, change.revision(), change.sub());
+                    break;
                 }
                 bytes += Version.heapBytes(change.key());
-                collect(change, target, deletions);
+                collect(change, target, mutations);
             }
         }
-        return new Progress(target, target + 1, 0);
+        mutations.add(new Mutation(Table.META, PROGRESS, next.row()));
+        backend.write(mutations);
+        progress = next;
+        return changes;
     }
 
     /// A watch may start at the compaction revision, so all of its events stay.
