@@ -5,6 +5,7 @@ import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.keyspace.server.web.FileDescriptors;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -286,7 +287,8 @@ public final class MusterCluster implements AutoCloseable {
                     cluster.caFile = files.certificate();
                     own = own.withCertificate(files);
                 }
-                configs.add(own.config(seats.get(i), seats));
+                configs.add(own.config(
+                        seats.get(i), seats, FileDescriptors.ofProcess().limit()));
             }
             return configs;
         }

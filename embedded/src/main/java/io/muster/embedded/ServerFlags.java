@@ -1,9 +1,11 @@
 package io.muster.embedded;
 
+import io.muster.admission.StoreDescriptors;
 import io.muster.embedded.ClusterDirectory.Seat;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.keyspace.server.web.ClientLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,10 @@ record ServerFlags(Map<String, String> values) {
                     + "|[cdns]|[cs]l|(peer-)?(bind-)?addr|peers(-file)?");
     private static final Pattern NEEDS_TLS = Pattern.compile(
             "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
+
+    // For a member's log, listeners, selectors and peers, and the connections that it is rejecting.
+    private static final int MEMBER_DESCRIPTORS = 100;
+    private static final int MIN_CONNECTIONS = 16;
 
     static ServerFlags parse(String... flags) {
         Map<String, String> values = new LinkedHashMap<>();
@@ -61,13 +67,16 @@ record ServerFlags(Map<String, String> values) {
     }
 
     /// The complete configuration. The environment's `ETCD_*` variables are meant for other servers.
-    ServerConfig config(Seat seat, List<Seat> all) {
+    ///
+    /// @param descriptors the process's limit of file descriptors
+    ServerConfig config(Seat seat, List<Seat> all, long descriptors) {
         values.keySet().forEach(this::requireTlsFor);
         checkClientCertificates("");
         checkClientCertificates("peer-");
         checkClientUrls("listen-client-urls");
         checkClientUrls("listen-client-http-urls");
         Map<String, String> line = new LinkedHashMap<>(values);
+        line.putIfAbsent("max-connections", Integer.toString(connectionShare(descriptors, all.size())));
         line.put("name", seat.name());
         line.put("data-dir", seat.dataDir().toString());
         line.put(
@@ -88,6 +97,12 @@ record ServerFlags(Map<String, String> values) {
         } catch (StartFailure e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    // A server assumes that it has the process to itself. The host keeps half, as its clients need descriptors too.
+    private static int connectionShare(long descriptors, int members) {
+        long left = descriptors / members - MEMBER_DESCRIPTORS - StoreDescriptors.reserved();
+        return Math.clamp(left / 2, MIN_CONNECTIONS, ClientLimits.DEFAULT.connections());
     }
 
     private void requireTlsFor(String name) {
