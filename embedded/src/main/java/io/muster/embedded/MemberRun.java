@@ -8,6 +8,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.MemberView;
+import io.muster.mvcc.api.Result;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -47,7 +48,7 @@ final class MemberRun {
         return server.join().view();
     }
 
-    /// Whether a quorum confirms that this member is up to date.
+    /// Whether a quorum confirms that this member's log and v2 keys are up to date.
     boolean hasQuorum() {
         return isRunning()
                 && view().status().leaderId() != 0
@@ -57,6 +58,17 @@ final class MemberRun {
                                 !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL))
                         .completeOnTimeout(false, READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .join();
+    }
+
+    /// As [#hasQuorum], but also for the v3 store, which applies entries later. An unused store is not loaded.
+    boolean isCaughtUp() {
+        return hasQuorum()
+                && (!view().v3InUse().isDone()
+                        || view().v3()
+                                .linearize()
+                                .thenApply(result -> result instanceof Result.Ok<?>)
+                                .completeOnTimeout(false, READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                                .join());
     }
 
     /// Whether it has left the cluster; known after [#stop].

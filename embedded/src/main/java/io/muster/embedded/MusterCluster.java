@@ -140,7 +140,7 @@ public final class MusterCluster implements AutoCloseable {
     private static boolean areReady(List<MusterMember> available) {
         return !available.isEmpty()
                 && available.stream().allMatch(member -> available.stream().allMatch(member::lists))
-                && available.stream().allMatch(MusterMember::hasQuorum);
+                && available.stream().allMatch(MusterMember::isCaughtUp);
     }
 
     private <T> T await(Supplier<Optional<T>> attempt) {

@@ -1,6 +1,7 @@
 package io.muster.embedded;
 
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import java.net.URI;
 import java.nio.file.Path;
@@ -105,24 +106,31 @@ public final class MusterMember {
 
     /// Whether it runs and may reach the other members, if there are any.
     boolean isAvailable() {
-        return isRunning() && (!isolated || run.view().voters().size() == 1);
+        return isRunning() && (!isolated || view().voters().size() == 1);
     }
 
     boolean claimsLeadership() {
-        return isAvailable() && run.view().status().role() == MemberRole.LEADER;
+        return isAvailable() && view().status().role() == MemberRole.LEADER;
     }
 
     boolean hasQuorum() {
         return run.hasQuorum();
     }
 
+    boolean isCaughtUp() {
+        return run.isCaughtUp();
+    }
+
+    MemberView view() {
+        return run.view();
+    }
+
     Lineage lineage() {
-        return new Lineage(dataDirectory(), run.view().clusterId(), run.view().history());
+        return new Lineage(dataDirectory(), view().clusterId(), view().history());
     }
 
     boolean lists(MusterMember other) {
-        return run.view().members().stream()
-                .anyMatch(listed -> listed.clientUrls().containsAll(other.config.clientUrls()));
+        return view().members().stream().anyMatch(listed -> listed.clientUrls().containsAll(other.config.clientUrls()));
     }
 
     synchronized void close() {
