@@ -14,10 +14,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// A member from one start to its stop.
 final class MemberRun {
     private static final long READ_TIMEOUT_MILLIS = 500;
+    private static final Pattern PEER_FLAG_ADVICE = Pattern.compile("; stop what uses .*--listen-peer-urls.*");
 
     private final String name;
     private final CompletableFuture<String> halted = new CompletableFuture<>();
@@ -90,11 +93,22 @@ final class MemberRun {
             }
             started.close();
             throw new MusterException(config.dataDir() + " belongs to a proxy; choose another directory");
-        } catch (StartFailure | InterruptedException e) {
+        } catch (StartFailure e) {
+            throw new CompletionException(withoutPeerFlag(e));
+        } catch (InterruptedException e) {
             throw new CompletionException(e);
         } finally {
             // Jetty sets it when it is loaded. The library's jar gives it a private name.
             System.clearProperty("jetty.git.hash");
         }
+    }
+
+    // The server advises a flag that the builder rejects.
+    private static StartFailure withoutPeerFlag(StartFailure failure) {
+        Matcher advice = PEER_FLAG_ADVICE.matcher(String.valueOf(failure.getMessage()));
+        return advice.find()
+                ? new StartFailure(advice.replaceFirst(
+                        "; stop what uses the port, or close the cluster and run etcdctl readdress"))
+                : failure;
     }
 }

@@ -15,6 +15,8 @@ import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.URI;
@@ -355,6 +357,18 @@ class MusterClusterTest {
             member.stop();
             Files.move(member.dataDirectory(), directory.resolve("moved"));
             assertFails(MusterException.class, "has lost its data", member::restart);
+        }
+    }
+
+    @Test
+    void aTakenPeerPortSuggestsReaddress() throws IOException {
+        try (MusterCluster cluster = MusterCluster.builder().start()) {
+            MusterMember member = cluster.leader();
+            member.stop();
+            int peerPort = member.clientUrl().getPort() + 1;
+            try (var _ = new ServerSocket(peerPort, 1, InetAddress.ofLiteral(PortLease.HOST))) {
+                assertFails(MusterException.class, "port, or close the cluster and run etcdctl", member::restart);
+            }
         }
     }
 
