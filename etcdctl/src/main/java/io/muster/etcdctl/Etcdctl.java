@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The `etcdctl` command.
 public final class Etcdctl {
@@ -248,24 +249,47 @@ public final class Etcdctl {
     /// @param compatibleFlag the one flag that keeps exit code 0 in the commands of that version
     private ExitCode incorrectUsage(BadFlag fault, String help, String compatibleFlag) {
         show("Incorrect Usage.\n\n" + fault.getMessage() + "\n\n" + help);
-        return fault.word().equals(compatibleFlag) && !isAddedCommand() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
+        return fault.word().equals(compatibleFlag) && isOriginalLine() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
+    }
+
+    // A flag that only v3 has, such as in `get --prefix`, shows that the line was not written for 2.3.8.
+    private boolean isOriginalLine() {
+        FlagScanner scanner = new FlagScanner(args);
+        Verb.Leaf leaf = originalVerb(scanner);
+        if (leaf == null) {
+            return false;
+        }
+        List<Flag> flags = new ArrayList<>(leaf.flags());
+        flags.addAll(GlobalOptions.FLAGS);
+        Operands operands = Operands.of(leaf.usage());
+        List<String> rest = scanner.rest();
+        try {
+            operands.refuseUnknownFlags(Arguments.ofVerb(flags, rest.subList(1, rest.size()), operands.programAt()));
+            return true;
+        } catch (BadFlag _) {
+            return false;
+        }
     }
 
     private boolean isAddedCommand() {
+        return originalVerb(new FlagScanner(args)) == null;
+    }
+
+    /// Advances to the verb; null unless 2.3.8 has it.
+    private static Verb.@Nullable Leaf originalVerb(FlagScanner scanner) {
         List<Verb> verbs = VerbTable.ALL;
-        FlagScanner scanner = new FlagScanner(args);
         while (scanner.next()) {
             if (scanner.isOperand()) {
                 Verb verb = ADDED.contains(scanner.argument()) ? null : Verb.named(scanner.argument(), verbs);
                 if (!(verb instanceof Verb.Group group)) {
-                    return verb == null;
+                    return (Verb.Leaf) verb;
                 }
                 verbs = group.verbs();
             } else if (!scanner.isTerminator()) {
                 var _ = scanner.value(isGlobalSwitch(scanner.name()));
             }
         }
-        return true;
+        return null;
     }
 
     private static boolean isGlobalSwitch(String name) {

@@ -123,6 +123,7 @@ class StrictParsingTest {
     void onlyCommandsOfEtcd2IgnoreAMalformedTimeout() throws IOException {
         assertInert(0, "needs a duration", "--timeout 3 get lock");
         assertInert(0, "needs a duration", "--timeout 3 member list");
+        assertInert(0, "needs a duration", "--timeout 3 set --ttl 5 k -1");
         assertInert(0, "needs a duration", "-u lock --debug --timeout 3 ls");
         assertInert(1, "needs a duration", "-u backup --timeout 3 snapshot save file");
         assertInert(1, "needs a duration", "--timeout 3 completion bash");
@@ -135,6 +136,13 @@ class StrictParsingTest {
         env.remove("ETCDCTL_API");
         assertInert(1, "needs a duration", "--timeout 3 " + line);
         assertInert(1, "unknown flag: --timeout", "--timeout 3s " + line);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"get k --prefix", "member add x --learner --peer-urls=http://x:1", "user add u --no-password"})
+    void v3FlagWithAMalformedTimeoutFails(String line) throws IOException {
+        assertInert(1, "needs a duration", "--timeout 3 " + line);
     }
 
     @ParameterizedTest
