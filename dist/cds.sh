@@ -42,14 +42,19 @@ done; done; done; done
 # are for no collection to come in between, at a moment that nothing fixes: the objects it clears away would be made
 # anew, and lie elsewhere. Memory and processors of the machine would be in it, too. What a list says of a class that
 # has changed since does not fit; the JVM passes over that, and need not tell.
-dump() {
+dump_twice() {
     for turn in 1 2; do
         # shellcheck disable=SC2086 # several options in one variable are meant to be split
         "$java_home/bin/java" $jvm_options $alike -Xms512m -Xmx512m -Xmn400m -XX:MetaspaceSize=400m \
             -XX:ActiveProcessorCount=2 '-Xlog:cds*=off' '-Xlog:aot*=off' -Xshare:dump -XX:+AOTClassLinking \
-            -XX:SharedClassListFile="$lists/$1.list" -XX:SharedArchiveFile="$1.$turn" -cp "$class_path"
+            -XX:SharedClassListFile="$lists/$1.list" -XX:SharedArchiveFile="$1.$turn" -cp "$class_path" || exit
     done
     "$jdk/bin/java" -cp "$classes" io.muster.bench.Undated "$1.1" "$1.2" "$image/cds/$1.jsa"
+}
+
+# On an overloaded machine, the JVM's dumps occasionally differ. Only two that agree make an archive.
+dump() {
+    dump_twice "$1" || { echo "the dumps for $1 differ; dumping again" >&2 && dump_twice "$1"; }
 }
 
 # The server archive takes as long as the others together.
