@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -255,11 +256,12 @@ public final class Etcdctl {
     // A flag that only v3 has, such as in `get --prefix`, shows that the line was not written for 2.3.8.
     private boolean isOriginalLine() {
         FlagScanner scanner = new FlagScanner(args);
-        Verb.Leaf leaf = originalVerb(scanner);
+        Verb.Leaf leaf = originalVerb(scanner, Etcdctl::isGlobalFlag);
         if (leaf == null) {
             return false;
         }
         List<Flag> flags = new ArrayList<>(leaf.flags());
+        flags.removeAll(VerbTable.ADDED_FLAGS);
         flags.addAll(GlobalOptions.FLAGS);
         Operands operands = Operands.of(leaf.usage());
         List<String> rest = scanner.rest();
@@ -272,11 +274,11 @@ public final class Etcdctl {
     }
 
     private boolean isAddedCommand() {
-        return originalVerb(new FlagScanner(args)) == null;
+        return originalVerb(new FlagScanner(args), _ -> true) == null;
     }
 
-    /// Advances to the verb; null unless 2.3.8 has it.
-    private static Verb.@Nullable Leaf originalVerb(FlagScanner scanner) {
+    /// Advances to the verb; null unless 2.3.8 has it and every flag before it is allowed.
+    private static Verb.@Nullable Leaf originalVerb(FlagScanner scanner, Predicate<String> allowedFlag) {
         List<Verb> verbs = VerbTable.ALL;
         while (scanner.next()) {
             if (scanner.isOperand()) {
@@ -286,10 +288,17 @@ public final class Etcdctl {
                 }
                 verbs = group.verbs();
             } else if (!scanner.isTerminator()) {
+                if (!allowedFlag.test(scanner.name())) {
+                    return null;
+                }
                 var _ = scanner.value(isGlobalSwitch(scanner.name()));
             }
         }
         return null;
+    }
+
+    private static boolean isGlobalFlag(String name) {
+        return GlobalOptions.FLAGS.stream().anyMatch(flag -> flag.names().contains(name));
     }
 
     private static boolean isGlobalSwitch(String name) {

@@ -36,6 +36,9 @@ final class VerbTable {
     private static final Flag CURSOR_FILE =
             Flag.text("cursor-file", "file that records the last event, to resume the watch without gaps");
     private static final Flag TREE = Flag.toggle("tree", "print the directory recursively as a tree");
+    /// The flags that 2.3.8 lacks in the verbs that it has.
+    static final List<Flag> ADDED_FLAGS = List.of(CURSOR_FILE, TREE);
+
     private static final Flag CHECK_FOREVER =
             Flag.toggle("forever", "repeat every 10 seconds until interrupted").withLetter("f");
 

@@ -140,8 +140,16 @@ class StrictParsingTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"get k --prefix", "member add x --learner --peer-urls=http://x:1", "user add u --no-password"})
-    void v3FlagWithAMalformedTimeoutFails(String line) throws IOException {
+            strings = {
+                "get k --prefix",
+                "member add x --learner --peer-urls=http://x:1",
+                "user add u --no-password",
+                "--user root:pw auth enable",
+                "member -w json list",
+                "ls --tree /",
+                "watch k --cursor-file f"
+            })
+    void laterFlagWithAMalformedTimeoutFails(String line) throws IOException {
         assertInert(1, "needs a duration", "--timeout 3 " + line);
     }
 
