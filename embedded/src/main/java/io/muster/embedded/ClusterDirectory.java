@@ -132,6 +132,6 @@ final class ClusterDirectory implements AutoCloseable {
                         () -> new MusterException(
                                 "the member in " + dataDir + " needs the ports "
                                         + (peer.getPort() - 1) + " to " + (peer.getPort() + 1)
-                                        + "; stop what uses them, such as a copy of it or the same cluster in another process; peer ports must be 3 or more apart"));
+                                        + "; stop what uses them, such as a copy of it or the same cluster in another process, or run etcdctl readdress; peer ports must be 3 or more apart"));
     }
 }

@@ -107,8 +107,10 @@ final class MemberRun {
     private static StartFailure withoutPeerFlag(StartFailure failure) {
         Matcher advice = PEER_FLAG_ADVICE.matcher(String.valueOf(failure.getMessage()));
         return advice.find()
-                ? new StartFailure(advice.replaceFirst(
-                        "; stop what uses the port, or close the cluster and run etcdctl readdress"))
+                ? new StartFailure(
+                        advice.replaceFirst(
+                                "; stop what uses the port, or, only with directory(), close the cluster and run etcdctl readdress"),
+                        failure)
                 : failure;
     }
 }

@@ -76,7 +76,10 @@ record ServerFlags(Map<String, String> values) {
         checkClientUrls("listen-client-urls");
         checkClientUrls("listen-client-http-urls");
         Map<String, String> line = new LinkedHashMap<>(values);
-        line.putIfAbsent("max-connections", Integer.toString(connectionShare(descriptors, all.size())));
+        // The server reads 0 as its own default.
+        if (line.getOrDefault("max-connections", "0").equals("0")) {
+            line.put("max-connections", Integer.toString(connectionShare(descriptors, all.size())));
+        }
         line.put("name", seat.name());
         line.put("data-dir", seat.dataDir().toString());
         line.put(

@@ -367,7 +367,7 @@ class MusterClusterTest {
             member.stop();
             int peerPort = member.clientUrl().getPort() + 1;
             try (var _ = new ServerSocket(peerPort, 1, InetAddress.ofLiteral(PortLease.HOST))) {
-                assertFails(MusterException.class, "port, or close the cluster and run etcdctl", member::restart);
+                assertFails(MusterException.class, "only with directory(), close the cluster", member::restart);
             }
         }
     }

@@ -18,6 +18,7 @@ class ServerFlagsTest {
             assertEquals(16, connections(seats, 256));
             assertEquals(20_000, connections(seats, Long.MAX_VALUE));
             assertEquals(300, connections(seats, 256, "--max-connections=300"));
+            assertEquals(share, connections(seats, 12_000, "--max-connections=0"));
             assertEquals(share, connections(seats, 12_000, "--compat=0.4"));
         }
     }
