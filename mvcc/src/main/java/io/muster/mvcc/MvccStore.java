@@ -117,7 +117,7 @@ public final class MvccStore {
         }
     }
 
-    /// Deletes a bounded part of the compacted history. No read, hash or quota decision depends on its progress.
+    /// Deletes one [Purger] step of compacted history. No read, hash or quota decision depends on its progress.
     ///
     /// @return whether more is left
     public boolean purge() {
