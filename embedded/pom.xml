@@ -105,7 +105,6 @@
                   <goal>add-third-party</goal>
                 </goals>
                 <configuration>
-                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
                   <includedScopes>compile,runtime</includedScopes>
                   <includeOptional>false</includeOptional>
                   <excludedGroups>io\.muster|org\.rocksdb|org\.slf4j</excludedGroups>
@@ -164,6 +163,11 @@
                     </transformer>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                       <resource>META-INF/NOTICE</resource>
+                    </transformer>
+                    <!-- A relative path, because the installed POM would contain the value of a property. -->
+                    <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
+                      <resource>META-INF/THIRD-PARTY.txt</resource>
+                      <file>target/generated-sources/license/THIRD-PARTY.txt</file>
                     </transformer>
                     <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                       <manifestEntries>

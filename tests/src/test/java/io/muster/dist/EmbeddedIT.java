@@ -2,6 +2,7 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -39,6 +40,13 @@ class EmbeddedIT {
                                     name -> !name.matches(
                                             ".*/|io/muster/(embedded|shaded)/.*|META-INF/(services/io.muster.shaded.*|(?!services/).*)"))
                             .toList());
+        }
+    }
+
+    @Test
+    void listsTheLicensesOfItsLibraries() throws Exception {
+        try (JarFile jar = new JarFile(location(MusterCluster.class))) {
+            assertNotNull(jar.getEntry("META-INF/THIRD-PARTY.txt"));
         }
     }
 
