@@ -70,7 +70,8 @@ archive=$home/cds/servers.jsa
 # on two processors. Large pages would take 40 MB more for an idle member, and make none faster. Memory beside the heap
 # would stay when it is free: 6 MB that the compiler needed at the start, and, for each thread that once wrote a large
 # value, as much again. The C library is called to tell systemd that the server is ready. Jetty would start all of JMX to
-# find out how many references are in a cache line.
+# find out how many references are in a cache line. With the default metaspace size, the first use of a v3 call can cause a
+# full garbage collection.
 jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData
-    -XX:TrimNativeHeapInterval=5000 -Djdk.nio.maxCachedBufferSize=262144
+    -XX:MetaspaceSize=128m -XX:TrimNativeHeapInterval=5000 -Djdk.nio.maxCachedBufferSize=262144
     -Dorg.eclipse.jetty.util.referencesPerCacheLine=16 --enable-native-access=ALL-UNNAMED"
