@@ -15,28 +15,28 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Detects stalls of a whole disk by timing the fsyncs of a small file.
 final class FsyncProbe {
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     private FsyncProbe() {}
 
-    static CompletableFuture<Duration> slowestUntil(Future<?> end, Path file) {
+    static CompletableFuture<Timeline> until(Future<?> end, Path file) {
         return CompletableFuture.supplyAsync(
                 () -> measure(end, file), Thread.ofPlatform().daemon()::start);
     }
 
-    private static Duration measure(Future<?> end, Path file) {
-        long slowest = 0;
+    private static Timeline measure(Future<?> end, Path file) {
+        Timeline fsyncs = new Timeline();
         try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
             while (!end.isDone()) {
                 long start = System.nanoTime();
                 channel.write(ByteBuffer.allocate(512), 0);
                 channel.force(false);
-                slowest = Math.max(slowest, System.nanoTime() - start);
+                fsyncs.add(start, System.nanoTime());
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot write " + file, e);
         }
-        return Duration.ofNanos(slowest);
+        return fsyncs;
     }
 }

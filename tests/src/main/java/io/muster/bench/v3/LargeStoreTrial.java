@@ -36,6 +36,8 @@ final class LargeStoreTrial implements Trial {
     private static final int SECONDS_AFTER_COMPACTION = 150;
     /// The ranges of keys that begin with the same three hexadecimal digits.
     private static final int RANGES = 4096;
+    /// An fsync of one block that takes longer counts as a stall of the disk.
+    private static final Duration STALL = Duration.ofMillis(50);
 
     private static final Row RESTART = Row.lower("restart", "restart of three members with 2 GB, s");
     private static final Row JOIN = Row.lower("join", "a member joins 2 GB under writes, s");
@@ -43,13 +45,14 @@ final class LargeStoreTrial implements Trial {
     private static final Row WAIT = Row.lower("compact-wait", "compacting 90 % of 2 GB: slowest write, ms");
     private static final Row P99 = Row.lower("compact-p99", "  p99 latency, ms");
     private static final Row FSYNC = Row.lower("compact-fsync", "  slowest fsync of an unrelated file, ms");
+    private static final Row NET = Row.lower("compact-net", "  slowest write without the disk's stalls, ms");
     private static final Row FAILED = Row.lower("compact-failed", "  failed writes");
     private static final Row BEFORE = Row.lower("compact-before", "  data directory before, MB");
     private static final Row AFTER = Row.lower("compact-after", "  data directory 150 s after, without defrag, MB");
 
     @Override
     public List<Row> rows() {
-        return List.of(RESTART, JOIN, ELECTIONS, WAIT, P99, FSYNC, FAILED, BEFORE, AFTER);
+        return List.of(RESTART, JOIN, ELECTIONS, WAIT, P99, FSYNC, NET, FAILED, BEFORE, AFTER);
     }
 
     @Override
@@ -77,7 +80,7 @@ final class LargeStoreTrial implements Trial {
                     stage.progress("adding a member to " + peer);
                     join(stage, peer, server, writers);
                 }
-                if (stage.wants(WAIT, P99, FSYNC, FAILED, AFTER)) {
+                if (stage.wants(WAIT, P99, FSYNC, NET, FAILED, AFTER)) {
                     // A virtual machine that returns this cache to its host stalls its disk meanwhile.
                     store.evict();
                     // The leader deletes the snapshot that it sent only after further writes.
@@ -89,9 +92,14 @@ final class LargeStoreTrial implements Trial {
     }
 
     private record Writers(SizedStore store) {
-        Load.Result until(CompletableFuture<?> end) throws IOException {
+        void until(CompletableFuture<?> end) throws IOException {
+            until(end, new Timeline());
+        }
+
+        Load.Result until(CompletableFuture<?> end, Timeline calls) throws IOException {
             KeySet keys = new KeySet(1000, 256);
-            Load.Result result = Load.run(store.leaderUrl(), WRITERS, keys::putter, () -> !end.isDone());
+            Load.Result result = Load.run(
+                    store.leaderUrl(), WRITERS, () -> new TimedClient(keys.putter(), calls), () -> !end.isDone());
             end.join();
             return result;
         }
@@ -151,11 +159,15 @@ final class LargeStoreTrial implements Trial {
                 .setPhysical(true);
         var end = CompletableFuture.runAsync(() -> Calls.call(url, request.build(), CompactionResponse.class))
                 .thenCompose(_ -> after(SECONDS_AFTER_COMPACTION));
-        var fsync = FsyncProbe.slowestUntil(end, writers.store().folder().resolve("probe"));
-        Load.Result writes = writers.until(end);
+        var probe = FsyncProbe.until(end, writers.store().folder().resolve("probe"));
+        Timeline calls = new Timeline();
+        Load.Result writes = writers.until(end, calls);
+        Timeline fsyncs = probe.join();
         stage.results().add(WAIT, peer, writes.slowest().toNanos() / 1e6);
         stage.results().add(P99, peer, writes.p99().toNanos() / 1e6);
-        stage.results().add(FSYNC, peer, fsync.join().toNanos() / 1e6);
+        stage.results().add(FSYNC, peer, fsyncs.longest().toNanos() / 1e6);
+        Duration net = calls.longestWithout(fsyncs.longerThan(STALL));
+        stage.results().add(NET, peer, net.toNanos() / 1e6);
         stage.results().add(FAILED, peer, (double) writes.failed());
         stage.results().add(AFTER, peer, writers.store().diskMegabytes());
     }
