@@ -253,7 +253,7 @@ public final class Etcdctl {
         return fault.word().equals(compatibleFlag) && isOriginalLine() ? ExitCode.OK : ExitCode.BAD_ARGUMENTS;
     }
 
-    // A flag that only v3 has, such as in `get --prefix`, shows that the line was not written for 2.3.8.
+    // A flag or argument of v3, such as in `get --prefix` or `get a z`, shows that the line was not written for 2.3.8.
     private boolean isOriginalLine() {
         FlagScanner scanner = new FlagScanner(args);
         Verb.Leaf leaf = originalVerb(scanner, Etcdctl::isGlobalFlag);
@@ -266,9 +266,11 @@ public final class Etcdctl {
         Operands operands = Operands.of(leaf.usage());
         List<String> rest = scanner.rest();
         try {
-            operands.refuseUnknownFlags(Arguments.ofVerb(flags, rest.subList(1, rest.size()), operands.programAt()));
+            Arguments line = Arguments.ofVerb(flags, rest.subList(1, rest.size()), operands.programAt());
+            operands.refuseUnknownFlags(line);
+            Operands.refuseSurplus(line, operands.max(), rest.getFirst());
             return true;
-        } catch (BadFlag _) {
+        } catch (BadFlag | CommandFailure _) {
             return false;
         }
     }

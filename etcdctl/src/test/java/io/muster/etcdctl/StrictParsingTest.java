@@ -154,6 +154,12 @@ class StrictParsingTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"get a z", "watch k -- sh -c x", "member list extra"})
+    void extraArgumentWithAMalformedTimeoutFails(String line) throws IOException {
+        assertInert(1, "needs a duration", "--timeout 3 " + line);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"save", "status", "restore"})
     void snapshotVerbDoesNothing(String verb) throws IOException {
         env.put("ETCDCTL_API", "3");
