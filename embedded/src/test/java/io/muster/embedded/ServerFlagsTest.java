@@ -19,6 +19,7 @@ class ServerFlagsTest {
             assertEquals(20_000, connections(seats, Long.MAX_VALUE));
             assertEquals(300, connections(seats, 256, "--max-connections=300"));
             assertEquals(share, connections(seats, 12_000, "--max-connections=0"));
+            assertEquals(share, connections(seats, 12_000, "--max-connections=00"));
             assertEquals(share, connections(seats, 12_000, "--compat=0.4"));
         }
     }
