@@ -77,7 +77,7 @@ record ServerFlags(Map<String, String> values) {
         checkClientUrls("listen-client-http-urls");
         Map<String, String> line = new LinkedHashMap<>(values);
         // The server reads 0 as its own default.
-        if (line.getOrDefault("max-connections", "0").matches("[+-]?0+")) {
+        if (line.getOrDefault("max-connections", "0").matches("0+")) {
             line.put("max-connections", Integer.toString(connectionShare(descriptors, all.size())));
         }
         line.put("name", seat.name());
