@@ -118,9 +118,22 @@ class SystemdClusterIT extends OnSystemdMachines {
         machines.discovery().pause();
         List<Container> members = SystemdMachines.bootAll(SIZE, number -> machines.boot(number, userData));
         members.forEach(Container::awaitSystemd);
-        awaitRestart(members.getFirst());
+        awaitFailedStart(members.getFirst());
         machines.discovery().unpause();
         return members;
+    }
+
+    /// A member exits if its first request gets no response. On a busy host the connection may time out first, and then
+    /// the member retries forever, so it is killed instead.
+    private static void awaitFailedStart(Container machine) {
+        String journal = machine.await(
+                "the first discovery request to fail",
+                () -> machine.shell("journalctl --no-pager -u etcd2"),
+                lines -> lines.contains("context deadline exceeded") || lines.contains("retrying in"));
+        if (journal.contains("retrying in")) {
+            machine.shell("systemctl kill --signal=KILL etcd2.service");
+        }
+        awaitRestart(machine);
     }
 
     private static void awaitRestart(Container machine) {
