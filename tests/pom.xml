@@ -112,7 +112,7 @@
         <configuration>
           <groups>${it.tags}</groups>
           <forkCount>${it.forks}</forkCount>
-          <!-- the same suites overlap in every run -->
+          <!-- the same suites overlap in every run; a long suite that sorts last leaves the other forks idle -->
           <runOrder>alphabetical</runOrder>
           <!-- these JVMs mostly wait for other processes -->
           <argLine>-XX:+UseSerialGC ${test.jvm}</argLine>

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Machines with a real systemd boot from config drives and become a cluster, which they stay.
 @Tag("system")
-class SystemdClusterIT extends OnSystemdMachines {
+class MachineClusterIT extends OnSystemdMachines {
     private static final int SIZE = 3;
     private static final String AGENT = "/opt/muster/bin/node-agent";
 
@@ -92,7 +92,7 @@ class SystemdClusterIT extends OnSystemdMachines {
         assertEquals("hello", first.shell(ETCDCTL + " set /greeting hello"));
         assertEquals("hello", last.shell(ETCDCTL + " get --quorum /greeting"));
 
-        Concurrently.forEach(members, SystemdClusterIT::onlyNamedFilesDifferFromTheImage);
+        Concurrently.forEach(members, MachineClusterIT::onlyNamedFilesDifferFromTheImage);
         guides.followEtcd();
         // After a boot, locksmithd retries until it has released this machine's lock, even one taken by hand.
         first.shell("systemctl stop locksmithd");
