@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.keyspace.fixture.CapturedErrors;
@@ -69,11 +70,15 @@ class HostileLinksTest {
                 Socket earlier = connect()) {
             earlier.getOutputStream().write(hello());
             assertEquals(Hello.WELCOME, earlier.getInputStream().readNBytes(2)[0]);
-            for (int i = 0; i < ProtocolDetector.OPENING_MAX + 10; i++) {
+            for (int i = 0; i < ProtocolDetector.OPENING_MAX; i++) {
                 silent.add(connect());
             }
 
-            assertDisconnected(silent.getFirst());
+            // Several threads set up the connections, so later ones can be counted before the first.
+            while (isConnected(silent.getFirst())) {
+                assertTrue(silent.size() < 2 * ProtocolDetector.OPENING_MAX, "the first client is still connected");
+                silent.add(connect());
+            }
             try (Socket later = connect()) {
                 later.getOutputStream().write(hello());
                 assertEquals(Hello.WELCOME, later.getInputStream().read());
@@ -112,6 +117,16 @@ class HostileLinksTest {
         // Below Jetty's idle timeout, which would also end a silent connection.
         socket.setSoTimeout(25_000);
         return socket;
+    }
+
+    private static boolean isConnected(Socket socket) throws IOException {
+        socket.setSoTimeout(15_000 / ProtocolDetector.OPENING_MAX);
+        try {
+            assertDisconnected(socket);
+            return false;
+        } catch (SocketTimeoutException _) {
+            return true;
+        }
     }
 
     private static void assertDisconnected(Socket socket) throws IOException {
