@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Types the runbooks of `docs/recovery.md` as printed, with the mistakes that operators make.
-class RunbooksIT {
+class DocumentedRecoveryIT {
     private static final String PEER_TLS =
             " --peer-cert-file member.crt --peer-key-file member.key --peer-trusted-ca-file ca.crt";
 
@@ -37,7 +37,7 @@ class RunbooksIT {
     private final RunbookMachine m3;
     private final RunbookMachine twin;
 
-    RunbooksIT(@TempDir Path directory) throws UnusableTls {
+    DocumentedRecoveryIT(@TempDir Path directory) throws UnusableTls {
         this.directory = directory;
         cluster = new RunbookCluster(directory);
         all = cluster.machines;
