@@ -1,5 +1,6 @@
 package io.muster.discovery;
 
+import io.muster.testing.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -17,15 +18,7 @@ record ServerProcess(Process process, String url, List<String> lines) implements
 
     /// Starts a server on a free port, and returns when it serves or has ended.
     static ServerProcess start(Path dataDir, String... flags) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                ProcessHandle.current().info().command().orElseThrow(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                DiscoveryServer.class.getName(),
-                "--data-dir",
-                dataDir.toString()));
+        List<String> command = TestJvm.command(DiscoveryServer.class, "--data-dir", dataDir.toString());
         command.addAll(List.of(flags));
         ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(ProcessBuilder.Redirect.DISCARD);
         builder.environment().keySet().removeIf(name -> name.startsWith("DISC_"));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.embedded.FaultProxy;
+import io.muster.testing.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +13,6 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -173,19 +173,10 @@ class WatchTest {
     }
 
     private Process process(String... words) throws IOException {
-        List<String> line = new ArrayList<>(List.of(
-                // A shell starts background jobs with SIGINT ignored, which their children inherit.
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                Etcdctl.class.getName(),
-                "--timeout=20s",
-                "--total-timeout=20s",
-                "--endpoints",
-                member.url()));
+        List<String> line =
+                TestJvm.command(Etcdctl.class, "--timeout=20s", "--total-timeout=20s", "--endpoints", member.url());
+        // A shell starts background jobs with SIGINT ignored, which their children inherit.
+        line.addAll(0, List.of("env", "--default-signal=INT"));
         line.addAll(List.of(words));
         return new ProcessBuilder(line).start();
     }

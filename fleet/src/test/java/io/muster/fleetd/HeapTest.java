@@ -11,12 +11,14 @@ import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
 import io.muster.testing.Eventually;
+import io.muster.testing.TestJvm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -67,18 +69,10 @@ class HeapTest {
                     return true;
                 });
             }
-            Process daemon = new ProcessBuilder(
-                            System.getProperty("java.home") + "/bin/java",
-                            "-Xmx32m",
-                            "-Xmn4m", // a larger old generation avoids constant full collections
-                            "-XX:+UseSerialGC",
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+ExitOnOutOfMemoryError",
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            Daemon.class.getName(),
-                            etcd.clientUrls().getFirst().toString(),
-                            directory.toString())
+            // A larger old generation avoids constant full collections.
+            var options = List.of("-Xmx32m", "-Xmn4m", "-XX:+ExitOnOutOfMemoryError");
+            String url = etcd.clientUrls().getFirst().toString();
+            Process daemon = new ProcessBuilder(TestJvm.command(options, Daemon.class, url, directory.toString()))
                     .redirectErrorStream(true)
                     .redirectOutput(directory.resolve("log").toFile())
                     .start();

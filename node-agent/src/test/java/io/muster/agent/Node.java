@@ -1,10 +1,10 @@
 package io.muster.agent;
 
+import io.muster.testing.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,14 +20,7 @@ final class Node implements AutoCloseable {
     }
 
     static Node start(String... args) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                NodeAgent.class.getName()));
-        command.addAll(List.of(args));
+        List<String> command = TestJvm.command(NodeAgent.class, args);
         try {
             return new Node(
                     new ProcessBuilder(command).redirectErrorStream(true).start());

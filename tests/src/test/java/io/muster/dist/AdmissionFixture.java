@@ -9,6 +9,7 @@ import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,7 @@ abstract class AdmissionFixture {
 
     static final Duration LIMIT = Duration.ofMinutes(3);
     private static final String JAVA =
-            "-Xmx256m -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1 " + DeclaredRoute.LOGGING;
+            "-Xmx256m -XX:+ExitOnOutOfMemoryError " + TestJvm.FAST_START + " " + DeclaredRoute.LOGGING;
     private static final String TIMEOUT = "--client-timeout=3000";
     private static final String SECRET = "a-secret-of-the-administrator";
     static final String VALUE = "a-value-for-users-only";

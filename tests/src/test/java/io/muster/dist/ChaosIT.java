@@ -3,9 +3,10 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.bench.chaos.Chaos;
+import io.muster.testing.TestJvm;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -71,15 +72,8 @@ class ChaosIT {
     }
 
     private static Command chaos(String... options) {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                "-Dmuster.image=" + System.getProperty("muster.image"),
-                "io.muster.bench.chaos.Chaos"));
-        command.addAll(List.of(options));
+        List<String> command =
+                TestJvm.command(List.of("-Dmuster.image=" + System.getProperty("muster.image")), Chaos.class, options);
         return Command.run(Path.of("").toAbsolutePath(), Map.of(), command, LIMIT);
     }
 }

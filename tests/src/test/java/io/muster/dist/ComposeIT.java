@@ -7,6 +7,7 @@ import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ class ComposeIT {
                 .replaceAll(match -> String.valueOf(port + Integer.parseInt(match.group(1))));
         file = file.replace("127.0.0.1:2379:", "127.0.0.1:" + port + ":").replace("muster:latest", image);
         file = file.replace(
-                "{ETCD_NAME:", "{%s: '%s', ETCD_NAME:".formatted(SystemdMachines.JAVA_OPTS, SystemdMachines.QUICK_JIT));
+                "{ETCD_NAME:", "{%s: '%s', ETCD_NAME:".formatted(SystemdMachines.JAVA_OPTS, TestJvm.FAST_START));
         Files.writeString(directory.resolve("compose.yaml"), file);
         environment.putAll(DockerEngine.environment());
         environment.put("COMPOSE_PROJECT_NAME", project);

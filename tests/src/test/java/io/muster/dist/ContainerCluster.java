@@ -6,6 +6,7 @@ import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Volume;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,7 +128,7 @@ final class ContainerCluster implements AutoCloseable {
                 .withNetwork(network.network())
                 .withNetworkAliases(hostname)
                 .withExposedPorts(port)
-                .withEnv(SystemdMachines.JAVA_OPTS, SystemdMachines.QUICK_JIT)
+                .withEnv(SystemdMachines.JAVA_OPTS, TestJvm.FAST_START)
                 .waitingFor(Wait.forHttp("/health").forPort(port).withStartupTimeout(LIMIT));
         containers.add(container);
         return container;

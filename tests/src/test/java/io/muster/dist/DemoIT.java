@@ -3,6 +3,8 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.bench.Demo;
+import io.muster.testing.TestJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,15 +18,7 @@ class DemoIT {
         Command demo = Command.run(
                 sources,
                 Map.of(),
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-Dmuster.image=" + System.getProperty("muster.image"),
-                        "io.muster.bench.Demo",
-                        "--check"),
+                TestJvm.command(List.of("-Dmuster.image=" + System.getProperty("muster.image")), Demo.class, "--check"),
                 Duration.ofMinutes(5));
 
         assertEquals(0, demo.exitCode(), demo.output() + demo.errors());

@@ -3,6 +3,8 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.bench.fuzz.Fuzz;
+import io.muster.testing.TestJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,14 +18,9 @@ class FuzzIT {
         Command fuzz = Command.run(
                 Path.of("").toAbsolutePath(),
                 Map.of(),
-                List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "-Dmuster.image=" + System.getProperty("muster.image"),
-                        "io.muster.bench.fuzz.Fuzz",
+                TestJvm.command(
+                        List.of("-Dmuster.image=" + System.getProperty("muster.image")),
+                        Fuzz.class,
                         "--ops=2000",
                         "--seed=1"),
                 Duration.ofMinutes(10));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.state.StateBench;
+import io.muster.testing.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -36,7 +37,7 @@ class LargeStateIT {
                 "--megabytes=3",
                 // Otherwise the whole log stays on the heap, and no state is transferred.
                 "--snapshot-count=20",
-                "--java-options=-XX:TieredStopAtLevel=1",
+                "--java-options=" + TestJvm.FAST_START,
                 "--election-timeout=8000",
                 "--dir=" + directory);
         return report.toString(UTF_8);

@@ -12,6 +12,7 @@ import io.muster.keyspace.fixture.TestAuthority.Identity;
 import io.muster.keyspace.fixture.TlsProbe;
 import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -85,7 +86,7 @@ class NativeCryptoIT {
         ca.writeCrl(directory.resolve("crl.pem"), true);
         List<String> program = List.of(
                 "env",
-                "MUSTER_JAVA_OPTS=-XX:TieredStopAtLevel=1 " + option,
+                "MUSTER_JAVA_OPTS=" + TestJvm.FAST_START + " " + option,
                 Image.current().program("etcd").toString(),
                 "--client-cert-auth",
                 "--trusted-ca-file=" + directory.resolve("ca.pem"),

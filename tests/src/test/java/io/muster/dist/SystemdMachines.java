@@ -4,6 +4,7 @@ import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.model.Bind;
 import com.github.dockerjava.api.model.Capability;
 import com.github.dockerjava.api.model.RestartPolicy;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +22,6 @@ final class SystemdMachines implements AutoCloseable {
     private static final String SYSTEMD = "/lib/systemd/systemd";
 
     static final String JAVA_OPTS = "MUSTER_JAVA_OPTS";
-    /// The JVMs of a test end before the optimizing compiler pays off.
-    static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
 
     private final DebianRootFs system;
     private final PrivateNetwork network;
@@ -39,7 +38,7 @@ final class SystemdMachines implements AutoCloseable {
         Container server = start(
                 "discovery",
                 container(DockerImages.installed(system), 0)
-                        .withEnv(JAVA_OPTS, QUICK_JIT)
+                        .withEnv(JAVA_OPTS, TestJvm.FAST_START)
                         .withCommand("/opt/muster/bin/discovery-server", "--addr=0.0.0.0:8087", "--host=" + base));
         server.await("the server", () -> server.fetch(base + "/health", "*/*"), health -> health.contains(" 200 "));
         return base;
@@ -140,9 +139,9 @@ final class SystemdMachines implements AutoCloseable {
 
     private GenericContainer<?> machine(String image, int number, Map<String, String> files) {
         GenericContainer<?> machine = systemd(image, number)
-                .withEnv(JAVA_OPTS, QUICK_JIT)
+                .withEnv(JAVA_OPTS, TestJvm.FAST_START)
                 // In a container, systemd's arguments are its kernel command line.
-                .withCommand(SYSTEMD, "systemd.setenv=" + JAVA_OPTS + "=" + QUICK_JIT)
+                .withCommand(SYSTEMD, "systemd.setenv=" + JAVA_OPTS + "='" + TestJvm.FAST_START + "'")
                 // distinct in its first digits, as programs shorten it
                 .withCopyToContainer(Transferable.of("%08x".formatted(number).repeat(4) + "\n"), "/etc/machine-id");
         files.forEach((path, content) -> machine.withCopyToContainer(Transferable.of(content), path));

@@ -5,6 +5,7 @@ import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
+import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ final class ChaosMember implements AutoCloseable {
     private static final String SNAPSHOT_ENTRIES = "500";
     // With assertions, the engine checks itself. A failed one halts the member or appears in its log.
     private static final String JVM_OPTIONS =
-            "-XX:TieredStopAtLevel=1 -XX:ParallelGCThreads=1 -ea:io.microraft... -Dmuster.clock.offset-file=";
+            TestJvm.FAST_START + " -XX:ParallelGCThreads=1 -ea:io.microraft... -Dmuster.clock.offset-file=";
     private static final int BYTES_UNTIL_WRITES_FAIL = 64 << 10;
 
     private final int number;

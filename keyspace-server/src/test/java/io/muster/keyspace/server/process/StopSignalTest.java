@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.testing.TestJvm;
 import org.junit.jupiter.api.Test;
 
 class StopSignalTest {
@@ -17,11 +18,7 @@ class StopSignalTest {
 
     @Test
     void anUnexpectedExceptionExitsWithOne() throws Exception {
-        Process server = new ProcessBuilder(
-                        System.getProperty("java.home") + "/bin/java",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        FailingServer.class.getName())
+        Process server = new ProcessBuilder(TestJvm.command(FailingServer.class))
                 .redirectErrorStream(true)
                 .start();
         String output = new String(server.getInputStream().readAllBytes(), UTF_8);
