@@ -10,8 +10,7 @@ import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.mvcc.api.Result;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -23,8 +22,8 @@ final class MemberRun {
     private static final Pattern PEER_FLAG_ADVICE = Pattern.compile("; stop what uses .*--listen-peer-urls.*");
 
     private final String name;
-    private final CompletableFuture<String> halted = new CompletableFuture<>();
-    private final CompletableFuture<KeyspaceServer> server = new CompletableFuture<>();
+    private final MemberThreads threads;
+    private final KeyspaceServer server;
     private boolean stopRequested;
     private boolean stoppedItself;
 
@@ -33,22 +32,24 @@ final class MemberRun {
     /// @param connected whether it may exchange messages with other members
     MemberRun(ServerConfig config, BooleanSupplier connected) {
         name = config.name();
-        Machine machine = Machine.embedded((_, _) -> connected.getAsBoolean() && !halted.isDone(), halted::complete);
-        Waits.uninterrupted("start member " + name, () -> server.complete(open(config, machine)));
-        // The thread that has met the fault is among those that closing waits for.
-        var _ = halted.thenRunAsync(server.join()::close, Thread.ofPlatform().name("muster: halt " + name)::start);
+        threads = new MemberThreads(name);
+        Machine machine = Machine.embedded(
+                (_, _) -> connected.getAsBoolean() && !threads.hasFault(), threads, threads::threadFailed);
+        server = threads.call("start member " + name, () -> open(config, machine));
+        // Closing waits for the thread that has met the fault, and after a fault it may be impossible to start another.
+        Thread.ofPlatform().name("muster: halt " + name).daemon().start(this::closeAfterFault);
     }
 
     boolean isRunning() {
-        return !halted.isDone() && !server.join().isStopped();
+        return !threads.hasFault() && !server.isStopped();
     }
 
     Optional<MusterException> fault() {
-        return halted.isDone() ? Optional.of(new MusterException(name + ": " + halted.join())) : Optional.empty();
+        return threads.fault().map(line -> new MusterException(name + ": " + line));
     }
 
     MemberView view() {
-        return server.join().view();
+        return server.view();
     }
 
     /// Whether a quorum confirms that this member's log and v2 keys are up to date.
@@ -80,12 +81,26 @@ final class MemberRun {
     }
 
     void stop() {
-        stoppedItself |= !stopRequested && !halted.isDone() && server.join().isStopped();
+        stoppedItself |= !stopRequested && !threads.hasFault() && server.isStopped();
         stopRequested = true;
-        Waits.uninterrupted("stop member " + name, server.join()::close);
+        try {
+            threads.call("stop member " + name, Executors.callable(server::close));
+        } finally {
+            threads.finish();
+        }
     }
 
-    private static KeyspaceServer open(ServerConfig config, Machine machine) {
+    private void closeAfterFault() {
+        try {
+            if (threads.awaitFault()) {
+                server.close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static KeyspaceServer open(ServerConfig config, Machine machine) throws StartFailure, InterruptedException {
         try {
             RunningServer started = RunningServer.start(config, machine);
             if (started instanceof KeyspaceServer member) {
@@ -94,9 +109,7 @@ final class MemberRun {
             started.close();
             throw new MusterException(config.dataDir() + " belongs to a proxy; choose another directory");
         } catch (StartFailure e) {
-            throw new CompletionException(withoutPeerFlag(e));
-        } catch (InterruptedException e) {
-            throw new CompletionException(e);
+            throw withoutPeerFlag(e);
         } finally {
             // Jetty sets it when it is loaded. The library's jar gives it a private name.
             System.clearProperty("jetty.git.hash");

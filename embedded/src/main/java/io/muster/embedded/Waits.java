@@ -1,10 +1,7 @@
 package io.muster.embedded;
 
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /// Waiting on the caller's thread.
@@ -32,18 +29,6 @@ final class Waits {
                 Thread.currentThread().interrupt();
                 throw new MusterException("interrupted while waiting for the cluster", e);
             }
-        }
-    }
-
-    /// Runs a task to its end on another thread, because an interrupt of the caller would close the member's files.
-    static void uninterrupted(String what, Runnable task) {
-        try {
-            CompletableFuture.runAsync(task, Thread.ofPlatform().name("muster: " + what)::start)
-                    .join();
-        } catch (CompletionException e) {
-            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-            throw new MusterException(
-                    "cannot " + what + ": " + Objects.requireNonNullElse(cause.getMessage(), cause), cause);
         }
     }
 }

@@ -128,7 +128,7 @@ public final class KeyspaceServer implements RunningServer {
             member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
         }
         V3Policy policy = V3Guard.policy(config, origin, member);
-        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, meters);
+        V3Runtime v3 = new V3Runtime(member, config.v3(), policy, machine.scheduler(), meters);
         member.report(new VitalsSource(config, member, tls, policy));
         new CertificateMeters(tls::expiries).bindTo(meters);
         ClientApi api;

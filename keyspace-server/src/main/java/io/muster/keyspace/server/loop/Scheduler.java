@@ -7,7 +7,12 @@ import java.util.function.Consumer;
 /// The source of time, threads and chance for the parts of a member.
 public interface Scheduler {
     /// The clock and the threads of this process.
-    Scheduler SYSTEM = new SystemScheduler();
+    Scheduler SYSTEM = reporting(_ -> {});
+
+    /// As [#SYSTEM], but also reports the fault of every event loop here, even if the loop's own handler fails.
+    static Scheduler reporting(Consumer<Throwable> onAnyFault) {
+        return new SystemScheduler(onAnyFault);
+    }
 
     /// A monotonic clock in nanoseconds, like [System#nanoTime].
     long nanoTime();

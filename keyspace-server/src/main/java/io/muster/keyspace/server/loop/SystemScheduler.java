@@ -10,6 +10,12 @@ import java.util.function.Consumer;
 
 /// The clock and the threads of this process.
 final class SystemScheduler implements Scheduler {
+    private final Consumer<Throwable> onAnyFault;
+
+    SystemScheduler(Consumer<Throwable> onAnyFault) {
+        this.onAnyFault = onAnyFault;
+    }
+
     @Override
     public long nanoTime() {
         return System.nanoTime();
@@ -22,7 +28,10 @@ final class SystemScheduler implements Scheduler {
 
     @Override
     public EventLoop newLoop(String name, Consumer<Throwable> onFault) {
-        return new ThreadLoop(name, onFault);
+        return new ThreadLoop(name, fault -> {
+            onAnyFault.accept(fault);
+            onFault.accept(fault);
+        });
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.peer.FrameFilter;
 import io.muster.keyspace.server.peer.PeerNetwork;
 import io.muster.keyspace.server.peer.SocketLinks;
 import io.muster.keyspace.server.raft.engine.EngineSizes;
+import java.util.function.Consumer;
 
 /// The machine that a member runs on, which tests and simulations replace.
 ///
@@ -46,9 +47,11 @@ public record Machine(
             Halt.process());
 
     /// Another program's process. The member neither manages its heap nor ends it, and keeps little log in memory.
-    public static Machine embedded(FrameFilter filter, Halt halt) {
+    ///
+    /// @param onLoopFault gets the fault that ends any event loop
+    public static Machine embedded(FrameFilter filter, Halt halt, Consumer<Throwable> onLoopFault) {
         return new Machine(
-                REAL.scheduler,
+                Scheduler.reporting(onLoopFault),
                 REAL.files,
                 REAL.disk,
                 REAL.v3Disk,

@@ -27,7 +27,8 @@ final class RunningServices {
     private final EventLoop ticks;
     private final MemberServices services;
 
-    RunningServices(MemberView member, V3Settings settings, V3Policy policy, MeterRegistry meters) {
+    RunningServices(
+            MemberView member, V3Settings settings, V3Policy policy, Scheduler scheduler, MeterRegistry meters) {
         // After the shutdown, a late read runs in its caller, so that its client gets a response.
         readers = new ThreadPoolExecutor(
                 READERS,
@@ -38,9 +39,8 @@ final class RunningServices {
                 Thread.ofPlatform().name("v3 reader ", 1).daemon().factory(),
                 (task, _) -> task.run());
         readers.allowCoreThreadTimeOut(true);
-        services = new MemberServices(
-                new V3Context(member, member.v3(), settings, Scheduler.SYSTEM, readers, meters), policy);
-        ticks = Scheduler.SYSTEM.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
+        services = new MemberServices(new V3Context(member, member.v3(), settings, scheduler, readers, meters), policy);
+        ticks = scheduler.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);
         ticks.start();
     }

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.v3;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.keyspace.server.loop.Scheduler;
 import io.muster.keyspace.server.raft.MemberView;
 import io.muster.keyspace.server.v3.call.V3Dispatcher;
 import io.muster.keyspace.server.v3.call.V3Policy;
@@ -13,6 +14,7 @@ public final class V3Runtime implements AutoCloseable {
     private final MemberView member;
     private final V3Settings settings;
     private final V3Policy policy;
+    private final Scheduler scheduler;
     private final MeterRegistry meters;
 
     // Guarded by this.
@@ -20,10 +22,12 @@ public final class V3Runtime implements AutoCloseable {
     private boolean closed;
 
     public V3Runtime(MemberView member, V3Settings settings, MeterRegistry meters) {
-        this(member, settings, V3Policy.DEFAULT, meters);
+        this(member, settings, V3Policy.DEFAULT, Scheduler.SYSTEM, meters);
     }
 
-    public V3Runtime(MemberView member, V3Settings settings, V3Policy policy, MeterRegistry meters) {
+    public V3Runtime(
+            MemberView member, V3Settings settings, V3Policy policy, Scheduler scheduler, MeterRegistry meters) {
+        this.scheduler = scheduler;
         this.policy = policy;
         this.member = member;
         this.settings = settings;
@@ -35,7 +39,7 @@ public final class V3Runtime implements AutoCloseable {
     /// The first call loads many classes, so it must not be made on a thread that serves other clients.
     public synchronized V3Dispatcher dispatcher() {
         if (running == null) {
-            running = new RunningServices(member, settings, policy, meters);
+            running = new RunningServices(member, settings, policy, scheduler, meters);
             if (closed) {
                 running.close();
             }

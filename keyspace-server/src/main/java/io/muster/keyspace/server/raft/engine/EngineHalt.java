@@ -22,8 +22,15 @@ final class EngineHalt {
 
     void once(Throwable fault) {
         if (!halted.getAndSet(true)) {
-            LOG.error("the member cannot go on", fault);
-            halt.halt("member halted, so that it acknowledges nothing it could lose: " + describe(fault));
+            try {
+                LOG.error("the member cannot go on", fault);
+                halt.halt(
+                        fault instanceof OutOfMemoryError
+                                ? Halt.OUT_OF_MEMORY
+                                : "member halted, so that it acknowledges nothing it could lose: " + describe(fault));
+            } catch (OutOfMemoryError e) {
+                halt.halt(Halt.OUT_OF_MEMORY);
+            }
         }
     }
 
