@@ -28,7 +28,8 @@ final class HostCheck {
                     + "; pass --add-modules ALL-DEFAULT,ALL-MODULE-PATH, or add them to the runtime");
         }
         require("org.slf4j.spi.LoggingEventBuilder", "org.slf4j:slf4j-api 2.0 or later");
-        require("org.rocksdb.RocksDB", "org.rocksdb:rocksdbjni");
+        // Old versions, which Kafka Streams and others bring, lack this class.
+        require("org.rocksdb.TablePropertiesCollectorFactory", "org.rocksdb:rocksdbjni in the version of Muster's POM");
     }
 
     private static void require(String className, String library) {

@@ -8,11 +8,15 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 
 /// Loads RocksDB's native library. The distribution has it beside the jar, so that `/tmp` may be read-only or `noexec`.
 /// Elsewhere, as in unit tests, RocksDB extracts it from its jar.
 final class NativeLibrary {
+    // After an UnsatisfiedLinkError, RocksDB's loader waits for itself and then reports a timeout.
+    private static @Nullable String linkError;
+
     private NativeLibrary() {}
 
     static synchronized void load() {
@@ -23,7 +27,8 @@ final class NativeLibrary {
             return;
         }
         Path directory = beside(jar);
-        try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjni*")) {
+        // The name that RocksDB looks for in a directory; the library in its jar has another.
+        try (DirectoryStream<Path> libraries = Files.newDirectoryStream(directory, "librocksdbjnijni-*")) {
             if (libraries.iterator().hasNext()) {
                 RocksDB.loadLibrary(List.of(directory.toString()));
                 return;
@@ -37,14 +42,24 @@ final class NativeLibrary {
     }
 
     private static void loadFromJar() {
+        if (linkError != null) {
+            throw jarFailure(new UnsatisfiedLinkError(linkError));
+        }
         try {
             RocksDB.loadLibrary();
-        } catch (UnsatisfiedLinkError | RuntimeException e) {
-            String message = "cannot load RocksDB from its jar: " + e.getMessage()
-                    + "; the v3 API needs Muster's complete distribution, or as a library the C++ runtime and a java.io.tmpdir (now "
-                    + System.getProperty("java.io.tmpdir") + ") that is writable and not mounted noexec";
-            throw new UncheckedIOException(message, new IOException(message, e));
+        } catch (UnsatisfiedLinkError e) {
+            linkError = e.getMessage();
+            throw jarFailure(e);
+        } catch (RuntimeException e) {
+            throw jarFailure(e);
         }
+    }
+
+    private static UncheckedIOException jarFailure(Throwable cause) {
+        String message = "cannot load RocksDB from its jar: " + cause.getMessage()
+                + "; the v3 API needs Muster's complete distribution, or as a library the C++ runtime and a java.io.tmpdir (now "
+                + System.getProperty("java.io.tmpdir") + ") that is writable and not mounted noexec";
+        return new UncheckedIOException(message, new IOException(message, cause));
     }
 
     private static Path beside(URL jar) {
