@@ -122,7 +122,7 @@ final class ClusterDirectory implements AutoCloseable {
                 .orElseThrow(
                         () -> new MusterException(
                                 dataDir
-                                        + " contains no member; restore it, wait if another process is creating it, or choose another directory"));
+                                        + " contains no member; restore it, wait if another process is creating it, or choose another directory; if the first start() was killed, delete all members' directories"));
         if (!PortLease.HOST.equals(peer.getHost()) || !scheme.equals(peer.getScheme())) {
             throw new MusterException("the member in " + dataDir + " has the peer URL " + peer + ", not one at "
                     + scheme + "://" + PortLease.HOST + "; use its original peer TLS flags, or run etcdctl readdress");

@@ -1,6 +1,8 @@
 package io.muster.embedded;
 
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.tls.TlsFiles;
@@ -137,6 +139,22 @@ public final class MusterCluster implements AutoCloseable {
         }
     }
 
+    // A majority becomes ready without the others. Only its log tells whether those were removed.
+    private void requireInitialMembers() {
+        MusterMember first = members.getFirst();
+        List<Long> initial =
+                DataDir.inspect(first.dataDirectory()).orElseThrow().founders();
+        List<String> missing = first.view().members().stream()
+                .filter(listed -> initial.contains(listed.id()))
+                .filter(listed -> members.stream().noneMatch(own -> own.view().id() == listed.id()))
+                .map(MemberInfo::name)
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new MusterException("the cluster also has the members " + missing
+                    + "; move their directories back and set the original number, or run etcdctl recover");
+        }
+    }
+
     private static boolean areReady(List<MusterMember> available) {
         return !available.isEmpty()
                 && available.stream().allMatch(member -> available.stream().allMatch(member::lists))
@@ -161,7 +179,7 @@ public final class MusterCluster implements AutoCloseable {
                 },
                 () -> members.stream().allMatch(MusterMember::isAvailable)
                         ? "all of " + members
-                                + " run, but are not ready; see their log for the cause, such as a full disk, missing members or a restore of only some members, or raise the builder's timeout()"
+                                + " run, but are not ready; see their log for the cause, such as a full disk, missing members or a restore or readdress of only some members, or raise the builder's timeout()"
                         : "no quorum among " + members
                                 + "; restart or reconnect a majority, or raise the builder's timeout()");
     }
@@ -259,6 +277,7 @@ public final class MusterCluster implements AutoCloseable {
                     configure(cluster).forEach(config -> cluster.members.add(new MusterMember(config)));
                     cluster.awaitReady();
                     cluster.dropRemovedMembers();
+                    cluster.requireInitialMembers();
                     return cluster;
                 } catch (IOException | UnusableTls | RuntimeException | Error e) {
                     try {

@@ -89,6 +89,22 @@ class MusterClusterTest {
     }
 
     @Test
+    void aMajorityDoesNotStartWithoutTheOtherMembers(@TempDir Path elsewhere) throws IOException {
+        MusterCluster.Builder builder = MusterCluster.builder().members(3).directory(directory);
+        try (MusterCluster cluster = builder.start()) {
+            Requests.put(cluster.leader(), "kept");
+        }
+        Files.move(directory.resolve("m3"), elsewhere.resolve("m3"));
+
+        assertFails(MusterException.class, "also has the members [m3]", builder.members(2)::start);
+
+        Files.move(elsewhere.resolve("m3"), directory.resolve("m3"));
+        try (MusterCluster cluster = builder.members(3).start()) {
+            assertEquals("kept", Requests.get(cluster.leader()));
+        }
+    }
+
+    @Test
     void aRecoveredMemberDoesNotStartBesideItsFormerCluster(@TempDir Path alone) throws IOException {
         MusterCluster.Builder builder = MusterCluster.builder().members(3).directory(directory);
         try (MusterCluster cluster = builder.start()) {
