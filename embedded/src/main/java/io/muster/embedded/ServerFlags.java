@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 record ServerFlags(Map<String, String> values) {
     static final ServerFlags NONE = new ServerFlags(Map.of());
 
-    private static final Pattern FLAG = Pattern.compile("--?([a-z][a-z0-9-]*)(?:=(.*))?", Pattern.DOTALL);
+    private static final Pattern FLAG = Pattern.compile("--?([a-z][a-zA-Z0-9-]*)(?:=(.*))?", Pattern.DOTALL);
     private static final Pattern RESERVED =
             Pattern.compile("name|(data|wal)-dir|config|config-file|listen-peer-urls|initial-advertise-peer-urls"
                     + "|advertise-client-urls|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster"

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.embedded.ClusterDirectory.Seat;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ServerFlagsTest {
@@ -22,6 +23,13 @@ class ServerFlagsTest {
             assertEquals(share, connections(seats, 12_000, "--max-connections=00"));
             assertEquals(share, connections(seats, 12_000, "--compat=0.4"));
         }
+    }
+
+    @Test
+    void aFlagMayHaveCapitals() {
+        assertEquals(
+                Map.of("experimental-gRPC-addr", "127.0.0.1:2378"),
+                ServerFlags.parse("--experimental-gRPC-addr=127.0.0.1:2378").values());
     }
 
     private static int connections(List<Seat> seats, long descriptors, String... flags) {
