@@ -107,7 +107,7 @@
                 <configuration>
                   <includedScopes>compile,runtime</includedScopes>
                   <includeOptional>false</includeOptional>
-                  <excludedGroups>io\.muster|org\.rocksdb|org\.slf4j</excludedGroups>
+                  <excludedGroups>io\.muster|org\.rocksdb|org\.slf4j|org\.junit|org\.opentest4j|org\.apiguardian</excludedGroups>
                 </configuration>
               </execution>
             </executions>

@@ -25,7 +25,7 @@ public final class MusterMember {
         return config.name();
     }
 
-    /// {@return the URL of the v2 API, the v3 API and the console}
+    /// {@return the URL of the v2 API, the v3 API and the console; only gRPC with `--listen-client-http-urls`}
     public URI clientUrl() {
         return URI.create(config.clientUrls().getFirst());
     }
@@ -68,7 +68,8 @@ public final class MusterMember {
     }
 
     /// Drops all Raft messages from and to this member, like a network partition. Clients still reach it, but their
-    /// writes and linearizable reads fail. In a cluster of one member, this has no effect.
+    /// writes and linearizable reads fail. It still learns of its removal. In a cluster of one member, this has no
+    /// effect.
     public void isolate() {
         isolated = true;
     }
