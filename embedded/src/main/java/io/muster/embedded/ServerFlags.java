@@ -24,6 +24,8 @@ record ServerFlags(Map<String, String> values) {
                     + "|advertise-client-urls|initial-cluster(-state)?|discovery.*|proxy|join|force-new-cluster"
                     // their names with --compat=0.4
                     + "|[cdns]|[cs]l|(peer-)?(bind-)?addr|peers(-file)?");
+    // etcd 0.4's older names, such as clientCert, would bypass the TLS checks.
+    private static final Pattern DEPRECATED = Pattern.compile("(?!experimental-gRPC-addr$).*[A-Z].*");
     private static final Pattern NEEDS_TLS = Pattern.compile(
             "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
 
@@ -42,6 +44,10 @@ record ServerFlags(Map<String, String> values) {
                 throw new IllegalArgumentException(
                         "'" + flag
                                 + "' conflicts with how the builder forms the cluster; use members(), directory() or --listen-client-urls instead");
+            }
+            if (DEPRECATED.matcher(parts.group(1)).matches()) {
+                throw new IllegalArgumentException("'" + flag
+                        + "' is unknown or deprecated; use the flag's current name, in lower case with hyphens");
             }
             values.put(parts.group(1), Objects.requireNonNullElse(parts.group(2), "true"));
         }

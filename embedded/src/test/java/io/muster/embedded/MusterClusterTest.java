@@ -206,6 +206,8 @@ class MusterClusterTest {
         "--data-dir=x, directory()",
         "-d=x, directory()",
         "5, not a flag",
+        "-clientCert=cert.pem, current name",
+        "-serverCAFile=ca.pem, current name",
         "--listen-client-urls=http://127.0.0.1:0, fixed port",
         "--advertise-client-urls=http://127.0.0.1:1, --listen-client-urls",
         "--client-cert-auth, without TLS",

@@ -26,7 +26,7 @@ class ServerFlagsTest {
     }
 
     @Test
-    void aFlagMayHaveCapitals() {
+    void acceptsTheOneCurrentFlagWithCapitals() {
         assertEquals(
                 Map.of("experimental-gRPC-addr", "127.0.0.1:2378"),
                 ServerFlags.parse("--experimental-gRPC-addr=127.0.0.1:2378").values());
