@@ -14,8 +14,8 @@ import org.rocksdb.RocksDB;
 /// Loads RocksDB's native library. The distribution has it beside the jar, so that `/tmp` may be read-only or `noexec`.
 /// Elsewhere, as in unit tests, RocksDB extracts it from its jar.
 final class NativeLibrary {
-    // After an UnsatisfiedLinkError, RocksDB's loader waits for itself and then reports a timeout.
-    private static @Nullable String linkError;
+    // After any failure except an I/O error, RocksDB's loader waits for itself and then reports a timeout.
+    private static @Nullable String finalFailure;
 
     private NativeLibrary() {}
 
@@ -42,15 +42,15 @@ final class NativeLibrary {
     }
 
     private static void loadFromJar() {
-        if (linkError != null) {
-            throw jarFailure(new UnsatisfiedLinkError(linkError));
+        if (finalFailure != null) {
+            throw jarFailure(new IllegalStateException(finalFailure));
         }
         try {
             RocksDB.loadLibrary();
-        } catch (UnsatisfiedLinkError e) {
-            linkError = e.getMessage();
-            throw jarFailure(e);
-        } catch (RuntimeException e) {
+        } catch (UnsatisfiedLinkError | RuntimeException e) {
+            if (!(e.getCause() instanceof IOException)) {
+                finalFailure = e.getMessage();
+            }
             throw jarFailure(e);
         }
     }

@@ -13,6 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.RocksDB;
 
 /// A JVM loads the library once, so each test starts its own.
@@ -48,12 +50,12 @@ class NativeLibraryTest {
         assertEquals(List.of("loaded", "loaded"), loadTwice(List.of("-cp", classPath), Map.of()));
     }
 
-    @Test
-    void reportsTheSameCauseEachTime() throws Exception {
-        // The library for musl does not link with glibc.
-        List<String> lines = loadTwice(List.of(), Map.of("ROCKSDB_MUSL_LIBC", "true"));
+    @ParameterizedTest
+    @CsvSource({"ROCKSDB_MUSL_LIBC, true, libc.musl", "ROCKSDB_SHAREDLIB_DIR, /nonexistent, does not exist"})
+    void reportsTheSameCauseEachTime(String variable, String value, String cause) throws Exception {
+        List<String> lines = loadTwice(List.of(), Map.of(variable, value));
 
-        assertTrue(lines.getFirst().contains("libc.musl"), lines::toString);
+        assertTrue(lines.getFirst().contains(cause), lines::toString);
         assertEquals(List.of(lines.getFirst(), lines.getFirst()), lines);
     }
 
