@@ -83,11 +83,8 @@ final class MemberRun {
     void stop() {
         stoppedItself |= !stopRequested && !threads.hasFault() && server.isStopped();
         stopRequested = true;
-        try {
-            threads.call("stop member " + name, Executors.callable(server::close));
-        } finally {
-            threads.finish();
-        }
+        threads.call("stop member " + name, Executors.callable(server::close));
+        threads.finish();
     }
 
     private void closeAfterFault() {

@@ -37,6 +37,8 @@ public final class MusterCluster implements AutoCloseable {
     private final List<MusterMember> members = new CopyOnWriteArrayList<>();
     private volatile @Nullable Path caFile;
     private volatile boolean closed;
+    // Set last, so that the caller can repeat a close() that an Error has ended.
+    private boolean released;
 
     private MusterCluster(ClusterDirectory directory, Duration timeout) {
         this.directory = directory;
@@ -99,7 +101,7 @@ public final class MusterCluster implements AutoCloseable {
     }
 
     private synchronized void close(boolean startFailed) {
-        if (closed) {
+        if (released) {
             return;
         }
         closed = true;
@@ -122,6 +124,7 @@ public final class MusterCluster implements AutoCloseable {
         } catch (IOException e) {
             failures.add(new MusterException("cannot delete the cluster's files: " + Reason.of(e), e));
         }
+        released = true;
         if (!failures.isEmpty()) {
             MusterException first = failures.removeFirst();
             failures.forEach(first::addSuppressed);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 /// In a static field, or with `@ExtendWith` on a class, the tests of the class share one cluster. In an instance field,
 /// or with `@ExtendWith` on a method, each test has its own. With `@TestInstance(PER_CLASS)`, an instance field acts
 /// like a static one. A cluster that exists in an enclosing scope is always reused: that of the class, of a `@Nested`
-/// class with `PER_CLASS`, or of a `@MethodSource` factory with such a parameter. A [fault][MusterMember#fault()] of a
-// member fails the test.
+/// class with `PER_CLASS`, or of a `@MethodSource` factory with such a parameter. A [fault][MusterMember#fault()]
+/// of a member fails the test.
 public final class MusterExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =

@@ -1,6 +1,7 @@
 package io.muster.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -29,36 +30,54 @@ class FullHeapTest {
             Requests.put(member, "before");
             // Some of the member's timers run during that time, unless this JVM gets no CPU.
             for (int round = 0; round < 20 && member.isRunning(); round++) {
-                fillHeap();
+                fillHeap(FULL_NANOS);
+                ballast = null;
             }
 
             String fault = String.valueOf(
                     assertThrows(MusterException.class, cluster::awaitReady).getMessage());
             assertTrue(fault.startsWith("m1: member halted after an OutOfMemoryError"), fault);
-            try {
-                member.stop();
-            } catch (MusterException e) {
-                // The documented outcome if a thread of Jetty or Netty happened to run.
-                assertTrue(String.valueOf(e.getMessage()).contains("has ended some of its threads"), e::toString);
-                System.exit(0);
-            }
+            stopOrExit(member::stop);
             member.restart();
             cluster.awaitReady();
             assertEquals("before", Requests.get(member));
-            cluster.close();
+
+            closeAfterAFailedClose(cluster, member);
         }
 
-        private static void fillHeap() {
+        private static void closeAfterAFailedClose(MusterCluster cluster, MusterMember member) {
+            fillHeap(0);
+            try {
+                cluster.close();
+            } catch (OutOfMemoryError e) {
+                ballast = null;
+                stopOrExit(cluster::close);
+            }
+            assertFalse(Files.exists(member.dataDirectory()));
+        }
+
+        private static void stopOrExit(Runnable stop) {
+            try {
+                stop.run();
+            } catch (MusterException e) {
+                assertTrue(String.valueOf(e.getMessage()).contains("OutOfMemoryError"), e::toString);
+                // The documented outcome if a thread of Jetty or Netty happened to run.
+                if (String.valueOf(e.getMessage()).contains("has ended some of its threads")) {
+                    System.exit(0);
+                }
+            }
+        }
+
+        private static void fillHeap(long nanos) {
             long start = System.nanoTime();
             int size = 1 << 16;
-            while (size > 0 || System.nanoTime() - start < FULL_NANOS) {
+            while (size > 0 || System.nanoTime() - start < nanos) {
                 try {
                     ballast = new Object[] {ballast, new byte[size]};
                 } catch (OutOfMemoryError e) {
                     size /= 16;
                 }
             }
-            ballast = null;
         }
     }
 
