@@ -1,6 +1,5 @@
 package io.muster.embedded;
 
-import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.log.DataDir;
 import io.muster.keyspace.server.log.UnusableDataDir;
@@ -150,7 +149,7 @@ public final class MusterCluster implements AutoCloseable {
         List<String> missing = first.view().members().stream()
                 .filter(listed -> initial.contains(listed.id()))
                 .filter(listed -> members.stream().noneMatch(own -> own.view().id() == listed.id()))
-                .map(MemberInfo::name)
+                .map(listed -> listed.name().isEmpty() ? listed.peerUrls().getFirst() : listed.name())
                 .toList();
         if (!missing.isEmpty()) {
             throw new MusterException("the cluster also has the members " + missing

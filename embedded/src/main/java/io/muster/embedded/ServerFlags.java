@@ -27,7 +27,8 @@ record ServerFlags(Map<String, String> values) {
     // etcd 0.4's older names, such as clientCert, would bypass the TLS checks.
     private static final Pattern DEPRECATED = Pattern.compile("(?!experimental-gRPC-addr$).*[A-Z].*");
     private static final Pattern NEEDS_TLS = Pattern.compile(
-            "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*)");
+            "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*|client-(cert|key)-file)");
+    private static final Pattern NEEDS_ANY_TLS = Pattern.compile("cipher-suites|tls-(min|max)-version");
 
     // For a member's log, listeners, selectors and peers, and the connections that it is rejecting.
     private static final int MEMBER_DESCRIPTORS = 100;
@@ -64,6 +65,10 @@ record ServerFlags(Map<String, String> values) {
     ServerFlags withCertificate(TlsFiles files) {
         if (hasTls("")) {
             throw new IllegalArgumentException("tls() conflicts with --cert-file and --auto-tls; use only one of them");
+        }
+        if (isSet("self-signed-cert-validity") && !isSet("peer-auto-tls")) {
+            throw new IllegalArgumentException(
+                    "--self-signed-cert-validity does not apply to tls(); remove it, or use --auto-tls instead");
         }
         return and(parse("--cert-file=" + files.certificate(), "--key-file=" + files.key()));
     }
@@ -116,7 +121,9 @@ record ServerFlags(Map<String, String> values) {
 
     private void requireTlsFor(String name) {
         String side = name.startsWith("peer-") ? "peer-" : "";
-        if (NEEDS_TLS.matcher(name).matches() && isSet(name) && !hasTls(side)) {
+        boolean needsTls = NEEDS_TLS.matcher(name).matches()
+                || (NEEDS_ANY_TLS.matcher(name).matches() && !hasTls("peer-"));
+        if (needsTls && isSet(name) && !hasTls(side)) {
             throw new IllegalArgumentException(
                     "--" + name + " has no effect without TLS; set --" + side + "cert-file and --" + side + "key-file");
         }

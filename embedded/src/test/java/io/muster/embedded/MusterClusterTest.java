@@ -179,6 +179,14 @@ class MusterClusterTest {
     }
 
     @Test
+    void tlsRejectsAnotherValidity() {
+        assertFails(
+                IllegalArgumentException.class,
+                "does not apply to tls()",
+                MusterCluster.builder().tls().flags("--self-signed-cert-validity=1")::start);
+    }
+
+    @Test
     void servesTlsWithoutSettingProperties() throws Exception {
         try (MusterCluster cluster =
                         MusterCluster.builder().tls().flags("--debug").start();
@@ -211,6 +219,8 @@ class MusterClusterTest {
         "--listen-client-urls=http://127.0.0.1:0, fixed port",
         "--advertise-client-urls=http://127.0.0.1:1, --listen-client-urls",
         "--client-cert-auth, without TLS",
+        "--peer-client-cert-file=cert.pem, set --peer-cert-file",
+        "--tls-min-version=TLS1.3, without TLS",
         "--version, start no server"
     })
     void aBadFlagLeavesNothing(String flag, String message) {
