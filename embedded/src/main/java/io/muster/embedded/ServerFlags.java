@@ -26,6 +26,8 @@ record ServerFlags(Map<String, String> values) {
                     + "|[cdns]|[cs]l|(peer-)?(bind-)?addr|peers(-file)?");
     // etcd 0.4's older names, such as clientCert, would bypass the TLS checks.
     private static final Pattern DEPRECATED = Pattern.compile("(?!experimental-gRPC-addr$).*[A-Z].*");
+    private static final Pattern PROXY_ONLY = Pattern.compile("client-(cert|key)-file");
+    private static final Pattern BOOLEAN = Pattern.compile("(peer-)?(auto-tls|client-cert-auth)");
     private static final Pattern NEEDS_TLS = Pattern.compile(
             "(peer-)?(client-cert-auth|(trusted-)?ca-file|(client-)?crl-file|(client-)?cert-allowed-.*|client-(cert|key)-file)");
     private static final Pattern NEEDS_ANY_TLS = Pattern.compile("cipher-suites|tls-(min|max)-version");
@@ -50,6 +52,9 @@ record ServerFlags(Map<String, String> values) {
                 throw new IllegalArgumentException("'" + flag
                         + "' is unknown or deprecated; use the flag's current name, in lower case with hyphens");
             }
+            if (PROXY_ONLY.matcher(parts.group(1)).matches()) {
+                throw new IllegalArgumentException("'" + flag + "' applies only to a proxy; remove it");
+            }
             values.put(parts.group(1), Objects.requireNonNullElse(parts.group(2), "true"));
         }
         return new ServerFlags(values);
@@ -66,7 +71,7 @@ record ServerFlags(Map<String, String> values) {
         if (hasTls("")) {
             throw new IllegalArgumentException("tls() conflicts with --cert-file and --auto-tls; use only one of them");
         }
-        if (isSet("self-signed-cert-validity") && !isSet("peer-auto-tls")) {
+        if (isSet("self-signed-cert-validity") && !generatesPeerCertificate()) {
             throw new IllegalArgumentException(
                     "--self-signed-cert-validity does not apply to tls(); remove it, or use --auto-tls instead");
         }
@@ -127,6 +132,11 @@ record ServerFlags(Map<String, String> values) {
             throw new IllegalArgumentException(
                     "--" + name + " has no effect without TLS; set --" + side + "cert-file and --" + side + "key-file");
         }
+        // Such members neither present a certificate when they connect, nor verify one.
+        if (needsTls && isSet(name) && !side.isEmpty() && generatesPeerCertificate()) {
+            throw new IllegalArgumentException(
+                    "--" + name + " conflicts with --peer-auto-tls; set --peer-cert-file and --peer-key-file instead");
+        }
     }
 
     // The server only warns, and the host may have no logging backend.
@@ -172,8 +182,13 @@ record ServerFlags(Map<String, String> values) {
         return isSet(side + "cert-file") || isSet(side + "key-file") || isSet(side + "auto-tls");
     }
 
+    private boolean generatesPeerCertificate() {
+        return isSet("peer-auto-tls") && !isSet("peer-cert-file");
+    }
+
     private boolean isSet(String name) {
-        return !values.getOrDefault(name, "").matches("(?i)|0|f|false");
+        String value = values.getOrDefault(name, "");
+        return !value.isEmpty() && !(BOOLEAN.matcher(name).matches() && value.matches("(?i)0|f|false"));
     }
 
     private static String url(String scheme, int port) {

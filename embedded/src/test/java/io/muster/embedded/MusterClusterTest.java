@@ -179,6 +179,14 @@ class MusterClusterTest {
     }
 
     @Test
+    void generatedPeerCertificatesExcludeOwnOnes() {
+        assertFails(
+                IllegalArgumentException.class,
+                "conflicts with --peer-auto-tls",
+                MusterCluster.builder().flags("--peer-auto-tls", "--peer-client-cert-file=cert.pem")::start);
+    }
+
+    @Test
     void tlsRejectsAnotherValidity() {
         assertFails(
                 IllegalArgumentException.class,
@@ -221,6 +229,8 @@ class MusterClusterTest {
         "--client-cert-auth, without TLS",
         "--peer-client-cert-file=cert.pem, set --peer-cert-file",
         "--tls-min-version=TLS1.3, without TLS",
+        "--client-cert-allowed-cn=f, without TLS",
+        "--client-cert-file=cert.pem, only to a proxy",
         "--version, start no server"
     })
     void aBadFlagLeavesNothing(String flag, String message) {
