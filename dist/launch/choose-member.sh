@@ -87,7 +87,7 @@ data_created() {
 
 bit() { if "$@" >/dev/null; then echo 1; else echo 0; fi; }
 
-# Prints the claim of the loaded unit as digits, most significant first. docs/machines.md lists the same order.
+# Prints the claim of the loaded unit as digits, most significant first. docs/machines/packages.md lists the same order.
 claim() {
     configured=$(bit is_configured) member=$(bit is_member) previous=$(bit was_member)
     data=$(bit data_created) enabled=$(bit is_enabled) wanted=$(bit is_wanted)

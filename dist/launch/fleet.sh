@@ -1,5 +1,5 @@
 # Sourced after launch.sh by bin/fleetctl and bin/fleetd, and by the build when it makes their archive. The daemon is idle on
-# every machine: what it once needed and has free is given back. The maximum heap fits the limits in docs/fleet.md.
+# every machine: what it once needed and has free is given back. The maximum heap fits the limits in docs/machines/fleet.md.
 jvm_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError -Xms6m -Xmn2m -Xmx256m
     -XX:TrimNativeHeapInterval=5000 -Dorg.eclipse.jetty.util.referencesPerCacheLine=16 --enable-native-access=ALL-UNNAMED"
 archive=$home/cds/fleet.jsa

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Checks the compiled classes and the POMs against the diagram and the rules in `docs/ARCHITECTURE.md`.
+/// Checks the compiled classes and the POMs against the diagram and the rules in `docs/develop/architecture.md`.
 class ArchitectureTest {
     private static final String SERVER = "io.muster.keyspace.server.";
     private static final String WALL_CLOCK =
@@ -33,7 +33,8 @@ class ArchitectureTest {
     private static final JavaClasses CLASSES = Reactor.mainClasses();
     private static final Map<String, String> MODULE_OF_CLASS =
             CLASSES.stream().collect(Collectors.toMap(JavaClass::getName, Reactor::moduleOf));
-    private static final ModuleDiagram DIAGRAM = ModuleDiagram.read(Reactor.ROOT.resolve("docs/ARCHITECTURE.md"));
+    private static final ModuleDiagram DIAGRAM =
+            ModuleDiagram.read(Reactor.ROOT.resolve("docs/develop/architecture.md"));
     private static final DescribedPredicate<JavaClass> V3_DISK = resideInAnyPackage("io.muster.mvcc.disk");
     /// What must give the same result on every member.
     private static final DescribedPredicate<JavaClass> STORES =

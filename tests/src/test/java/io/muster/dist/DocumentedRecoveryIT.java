@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Types the runbooks of `docs/recovery.md` as printed, with the mistakes that operators make.
+/// Types the runbooks of `docs/operate/recovery.md` as printed, with the mistakes that operators make.
 class DocumentedRecoveryIT {
     private static final String PEER_TLS =
             " --peer-cert-file member.crt --peer-key-file member.key --peer-trusted-ca-file ca.crt";
@@ -243,7 +243,7 @@ class DocumentedRecoveryIT {
 
     private static List<String> printed(String heading) throws IOException {
         String section = Stream.of(
-                        Files.readString(Path.of("../docs/recovery.md")).split("\n## ", -1))
+                        Files.readString(Path.of("../docs/operate/recovery.md")).split("\n## ", -1))
                 .filter(text -> text.startsWith(heading + "\n"))
                 .findFirst()
                 .orElseThrow();

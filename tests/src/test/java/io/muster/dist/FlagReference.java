@@ -17,7 +17,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/// Generates `docs/flags.md` from the programs' help.
+/// Generates `docs/reference/flags.md` from the programs' help.
 final class FlagReference {
     private static final String INTRODUCTION = """
             # Flag reference

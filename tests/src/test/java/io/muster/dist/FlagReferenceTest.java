@@ -7,6 +7,6 @@ import org.junit.jupiter.api.Test;
 class FlagReferenceTest {
     @Test
     void flagReferenceIsUpToDate() throws Exception {
-        Golden.check(Path.of("../docs/flags.md"), FlagReference.markdown());
+        Golden.check(Path.of("../docs/reference/flags.md"), FlagReference.markdown());
     }
 }

@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The module diagram in `docs/ARCHITECTURE.md`. Each of its lines reads `a, b ──► c, d`, with optional remarks in
-/// parentheses.
+/// The module diagram in `docs/develop/architecture.md`. Each of its lines reads `a, b ──► c, d`, with optional
+/// remarks in parentheses.
 record ModuleDiagram(Map<String, Set<String>> arrows) {
     static ModuleDiagram read(Path page) {
         try {

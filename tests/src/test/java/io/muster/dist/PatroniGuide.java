@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/// The steps of `docs/v3/migrate.md` that move a Patroni cluster from v2 to v3.
+/// The steps of `docs/use/v2-to-v3.md` that move a Patroni cluster from v2 to v3.
 final class PatroniGuide {
     private static final Pattern STEP = Pattern.compile("(?ms)^\\d\\. On (one|every) node.*?```\\n(.*?) *```");
 
@@ -33,7 +33,7 @@ final class PatroniGuide {
     }
 
     static List<Step> steps() throws IOException {
-        String text = Files.readString(Path.of(System.getProperty("muster.sources"), "docs/v3/migrate.md"));
+        String text = Files.readString(Path.of(System.getProperty("muster.sources"), "docs/use/v2-to-v3.md"));
         return STEP.matcher(text)
                 .results()
                 .map(step -> new Step(

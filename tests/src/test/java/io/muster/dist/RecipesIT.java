@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The commands of `docs/recipes.md`, typed as they stand there.
+/// The commands of `docs/use/recipes.md`, typed as they stand there.
 class RecipesIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\n(\\$ .*?)```");
@@ -148,7 +148,7 @@ class RecipesIT {
     }
 
     private List<Typed> typed(Map<String, String> ports) throws IOException {
-        String text = Files.readString(Path.of(System.getProperty("muster.sources"), "docs/recipes.md"))
+        String text = Files.readString(Path.of(System.getProperty("muster.sources"), "docs/use/recipes.md"))
                 .replace("/tmp/", directory + "/");
         for (Map.Entry<String, String> port : ports.entrySet()) {
             text = text.replace(port.getKey(), port.getValue());

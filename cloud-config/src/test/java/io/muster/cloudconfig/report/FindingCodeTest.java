@@ -13,7 +13,7 @@ class FindingCodeTest {
     /// Scripts filter by these codes, so none of them may disappear.
     @Test
     void theCodesAreThoseOfTheDocumentation() {
-        Path page = Path.of("../docs/user-data.md");
+        Path page = Path.of("../docs/machines/user-data.md");
         String head = "| code | meaning |\n|---|---|\n";
         String text = Golden.text(page);
         Golden.check(

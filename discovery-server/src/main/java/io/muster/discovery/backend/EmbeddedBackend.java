@@ -54,7 +54,7 @@ final class EmbeddedBackend implements Backend {
 
     // The member's own remedies are those of etcd.
     private static final String ADVICE = "A discovery server has no member commands and no --force-new-cluster; to"
-            + " replace it or to recover its tokens, see \"Repair the embedded store\" in docs/discovery.md";
+            + " replace it or to recover its tokens, see \"Repair the embedded store\" in docs/machines/discovery.md";
 
     private static final Duration START_LIMIT = Duration.ofSeconds(15);
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);

@@ -31,9 +31,9 @@ class ExplainedTest {
     @ParameterizedTest
     @EnumSource
     void everyExplanationStandsInTheTable(Explained reason) throws IOException {
-        String table = Files.readString(Path.of("..", "docs", "compatibility.md"));
+        String table = Files.readString(Path.of("../docs/reference/compatibility.md"));
 
-        assertTrue(table.contains("| `" + reason + "` | "), "docs/compatibility.md does not name it");
+        assertTrue(table.contains("| `" + reason + "` | "), "docs/reference/compatibility.md does not name it");
     }
 
     private static List<Difference> unexplained(List<Exchange> run, Set<Explained> among) {
