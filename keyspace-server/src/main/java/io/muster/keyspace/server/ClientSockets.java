@@ -1,6 +1,5 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.config.ServerAddresses;
 import io.muster.keyspace.server.config.ServerUrl;
 import io.muster.keyspace.server.process.ListenSockets;
 import io.muster.keyspace.server.process.Reason;
@@ -58,12 +57,8 @@ public final class ClientSockets implements AutoCloseable {
         return listeners(endpoints, List.of(), tls);
     }
 
-    /// The same for the client URLs.
-    List<HttpServerSetup.Listener> listeners(ServerAddresses addresses, @Nullable ServerTls tls) {
-        return listeners(addresses.listenClients(), addresses.grpcOnly(), tls);
-    }
-
-    private List<HttpServerSetup.Listener> listeners(
+    /// The same, where the addresses in `grpcOnly` serve no HTTP/1.1.
+    List<HttpServerSetup.Listener> listeners(
             List<ServerUrl> endpoints, List<ServerUrl> grpcOnly, @Nullable ServerTls tls) {
         List<HttpServerSetup.Listener> listeners = new ArrayList<>();
         for (int i = 0; i < channels.size(); i++) {

@@ -134,7 +134,10 @@ public final class KeyspaceServer implements RunningServer {
         ClientApi api;
         try {
             api = ClientApi.start(
-                    sockets.listeners(config.addresses(), tls.clients()),
+                    sockets.listeners(
+                            config.addresses().listenClients(),
+                            config.addresses().grpcOnly(),
+                            tls.clients()),
                     member,
                     origin,
                     config.clients(),

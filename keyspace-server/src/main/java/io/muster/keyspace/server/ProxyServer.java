@@ -56,7 +56,8 @@ public final class ProxyServer implements RunningServer {
             throws InterruptedException {
         ClusterEndpoints endpoints = new ClusterEndpoints(file, known, listed(config), config.proxy(), tls.toPeers());
         ProxyPort port = ProxyPort.start(
-                sockets.listeners(config.addresses(), tls.metricsAndProxy()),
+                sockets.listeners(
+                        config.addresses().listenClients(), config.addresses().grpcOnly(), tls.metricsAndProxy()),
                 endpoints,
                 tls.toClientPorts(),
                 config.proxy(),

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.peer;
 
+import io.muster.keyspace.server.raft.engine.Outbox;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,7 @@ public final class Greeting {
     private final ByteBuffer frame;
 
     public Greeting(ByteBuffer content) {
-        this.frame = PeerLinks.newFrame(HEADER + content.remaining())
+        this.frame = Outbox.newFrame(HEADER + content.remaining())
                 .put(KIND)
                 .putLong(NUMBER)
                 .put(content)

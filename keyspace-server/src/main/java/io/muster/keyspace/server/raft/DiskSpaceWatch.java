@@ -5,7 +5,6 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.log.Storage;
 import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.keyspace.server.loop.Scheduler;
-import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.server.raft.engine.FrameKind;
 import io.muster.keyspace.server.raft.engine.Group;
@@ -147,8 +146,7 @@ final class DiskSpaceWatch implements AutoCloseable {
 
     private void tell(long member) {
         if (member != self) {
-            outbox.send(
-                    member, PeerLinks.newFrame(1).put(FrameKind.SHORT_OF_SPACE).flip());
+            outbox.send(member, Outbox.newFrame(1).put(FrameKind.SHORT_OF_SPACE).flip());
         }
     }
 }

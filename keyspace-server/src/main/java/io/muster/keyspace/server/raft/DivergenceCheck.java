@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.raft;
 
-import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.raft.engine.FrameKind;
 import io.muster.keyspace.server.raft.engine.Group;
 import io.muster.keyspace.server.raft.engine.Outbox;
@@ -179,7 +178,7 @@ final class DivergenceCheck {
     private void announce(long index, long digest) {
         announcedNanos = nanoTime.getAsLong();
         for (long member : connected) {
-            ByteBuffer frame = PeerLinks.newFrame(18)
+            ByteBuffer frame = Outbox.newFrame(18)
                     .put(FrameKind.CHECKSUM)
                     .putLong(index)
                     .put(format)

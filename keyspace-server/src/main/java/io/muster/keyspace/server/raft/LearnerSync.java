@@ -9,7 +9,6 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.server.loop.Scheduler;
-import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.raft.engine.FrameKind;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.Outbox;
@@ -90,7 +89,7 @@ final class LearnerSync {
             } else if (engine.status().leaderId() != 0) {
                 outbox.send(
                         engine.status().leaderId(),
-                        PeerLinks.newFrame(17)
+                        Outbox.newFrame(17)
                                 .put(FrameKind.LEARNER_SYNC)
                                 .putLong(number)
                                 .putLong(question.learner())
@@ -105,7 +104,7 @@ final class LearnerSync {
             if (leads()) {
                 outbox.send(
                         from,
-                        PeerLinks.newFrame(10)
+                        Outbox.newFrame(10)
                                 .put(FrameKind.LEARNER_SYNC_IS)
                                 .putLong(number)
                                 .put((byte) (isInSync(learner) ? 1 : 0))

@@ -9,7 +9,6 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.keyspace.server.loop.Scheduler;
-import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.raft.engine.FrameKind;
 import io.muster.keyspace.server.raft.engine.Outbox;
 import java.time.Duration;
@@ -264,7 +263,7 @@ final class MemoryWatch implements MeterBinder, AutoCloseable {
         if (member != self) {
             outbox.send(
                     member,
-                    PeerLinks.newFrame(2)
+                    Outbox.newFrame(2)
                             .put(FrameKind.SHORT_OF_SPACE)
                             .put(FrameKind.OF_MEMORY)
                             .flip());

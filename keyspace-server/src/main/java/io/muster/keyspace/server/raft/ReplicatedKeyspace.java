@@ -10,7 +10,6 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
 import io.muster.keyspace.server.loop.Scheduler;
-import io.muster.keyspace.server.peer.PeerLinks;
 import io.muster.keyspace.server.raft.engine.FrameKind;
 import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.keyspace.server.raft.engine.Operation;
@@ -260,7 +259,7 @@ final class ReplicatedKeyspace implements Keyspace {
     }
 
     private static ByteBuffer answer(byte kind, long number, long index) {
-        return PeerLinks.newFrame(17).put(kind).putLong(number).putLong(index).flip();
+        return Outbox.newFrame(17).put(kind).putLong(number).putLong(index).flip();
     }
 
     private final class BatchCourier implements WriteQueue.Courier {
@@ -278,7 +277,7 @@ final class ReplicatedKeyspace implements Keyspace {
                 engine().propose(Operation.Batch.of(self, number, commands), () -> refused(number));
             } else {
                 byte[] encoded = EntryCodec.encodeBatch(commands);
-                ByteBuffer frame = PeerLinks.newFrame(9 + encoded.length)
+                ByteBuffer frame = Outbox.newFrame(9 + encoded.length)
                         .put(FrameKind.BATCH)
                         .putLong(number)
                         .put(encoded)
@@ -302,7 +301,7 @@ final class ReplicatedKeyspace implements Keyspace {
             if (status.role() == MemberRole.LEADER) {
                 engine().readIndex(index -> reads.indexIs(number, index), () -> reads.refused(number));
             } else {
-                ByteBuffer frame = PeerLinks.newFrame(9)
+                ByteBuffer frame = Outbox.newFrame(9)
                         .put(FrameKind.READ_INDEX)
                         .putLong(number)
                         .flip();

@@ -11,6 +11,7 @@ import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.TestNames;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.keyspace.server.raft.engine.Outbox;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.keyspace.server.web.ClientLimits;
 import io.muster.testing.Ports;
@@ -311,7 +312,7 @@ class PeerLinksTest {
 
     private static ByteBuffer frame(String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        return PeerLinks.newFrame(bytes.length).put(bytes).flip();
+        return Outbox.newFrame(bytes.length).put(bytes).flip();
     }
 
     private long id(int member) {

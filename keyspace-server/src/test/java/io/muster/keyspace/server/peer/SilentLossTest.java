@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.keyspace.server.raft.engine.Outbox;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.DataInputStream;
@@ -170,7 +171,7 @@ class SilentLossTest {
     }
 
     private ByteBuffer frame() {
-        return PeerLinks.newFrame(4).putInt(sent++).flip();
+        return Outbox.newFrame(4).putInt(sent++).flip();
     }
 
     private PeerLinks peers(long self, InetSocketAddress at) {

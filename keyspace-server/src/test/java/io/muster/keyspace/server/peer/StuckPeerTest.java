@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.raft.TestCluster;
+import io.muster.keyspace.server.raft.engine.Outbox;
 import io.muster.testing.Ports;
 import java.io.DataInputStream;
 import java.net.InetAddress;
@@ -47,13 +48,13 @@ class StuckPeerTest {
             stuck.getOutputStream().write(0);
             TestCluster.eventually("the connections", () -> ann.isConnected(BEN) && ann.isConnected(CID));
 
-            ByteBuffer large = PeerLinks.newFrame(FRAME).put(new byte[FRAME]).flip();
+            ByteBuffer large = Outbox.newFrame(FRAME).put(new byte[FRAME]).flip();
             int taken = assertTimeoutPreemptively(
                     Duration.ofSeconds(30), () -> send(ann, large, 2 * (WAITING_FRAMES_MAX + SYSTEM_FRAMES_MAX)));
             assertTrue(taken >= WAITING_FRAMES_MAX, () -> "only " + taken + " frames were taken");
             assertTrue(taken <= WAITING_FRAMES_MAX + SYSTEM_FRAMES_MAX, () -> taken + " frames were taken");
 
-            assertTrue(ann.send(CID, PeerLinks.newFrame(4).putInt(5).flip()));
+            assertTrue(ann.send(CID, Outbox.newFrame(4).putInt(5).flip()));
             assertEquals(5, heardByCid.poll(10, TimeUnit.SECONDS));
         }
     }

@@ -15,7 +15,6 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
-import io.muster.keyspace.server.peer.PeerLinks;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
@@ -147,7 +146,7 @@ final class MessageWriter {
     }
 
     private static ByteBuffer frame(byte kind, RaftMessage message, int size) {
-        return PeerLinks.newFrame(6 + size).put(FrameKind.MESSAGE).put(kind).putInt(message.getTerm());
+        return Outbox.newFrame(6 + size).put(FrameKind.MESSAGE).put(kind).putInt(message.getTerm());
     }
 
     private static byte[] operationOf(LogEntry entry) {

@@ -4,6 +4,11 @@ import java.nio.ByteBuffer;
 
 /// The sender of frames to other members.
 public interface Outbox {
+    /// An empty frame for `size` bytes, which already starts with its length. Flip it after filling it.
+    static ByteBuffer newFrame(int size) {
+        return ByteBuffer.allocate(4 + size).putInt(size);
+    }
+
     /// Sends a frame. Returns false when it was certainly not sent. Never blocks.
     boolean send(long to, ByteBuffer frame);
 

@@ -3,7 +3,6 @@ package io.muster.keyspace.server.raft.engine;
 import io.microraft.RaftEndpoint;
 import io.muster.keyspace.server.loop.EventLoop;
 import io.muster.keyspace.server.loop.Scheduler;
-import io.muster.keyspace.server.peer.PeerLinks;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -74,7 +73,7 @@ final class SlowDiskHeartbeat implements AutoCloseable {
     }
 
     private void send(RaftEndpoint to) {
-        ByteBuffer frame = PeerLinks.newFrame(5)
+        ByteBuffer frame = Outbox.newFrame(5)
                 .put(FrameKind.SLOW_DISK_HEARTBEAT)
                 .putInt(node.node().getTerm().getTerm())
                 .flip();
