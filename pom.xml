@@ -25,12 +25,19 @@
   </developers>
 
   <modules>
-    <module>common</module>
-    <module>keyspace</module>
-    <module>grpc-messages</module>
-    <module>grpc</module>
-    <module>mvcc</module>
-    <module>client</module>
+    <module>lib/common</module>
+    <module>core/keyspace</module>
+    <module>lib/grpc-messages</module>
+    <module>lib/grpc</module>
+    <module>core/mvcc</module>
+    <module>lib/client</module>
+    <module>lib/host</module>
+    <module>lib/http</module>
+    <module>core/storage</module>
+    <module>core/consensus</module>
+    <module>core/member</module>
+    <module>core/api</module>
+    <module>core/offline</module>
     <module>keyspace-server</module>
     <module>embedded</module>
     <module>cloud-config</module>
@@ -177,6 +184,83 @@
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>mvcc</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>host</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>host</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>http</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>storage</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>consensus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>consensus</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>member</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>member</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>offline</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>offline</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>api</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>keyspace-server</artifactId>
+      <artifactId>api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -60,6 +60,12 @@
       <groupId>io.muster</groupId>
       <artifactId>common</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- the tests start real members -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>keyspace-server</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

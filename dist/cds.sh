@@ -49,7 +49,7 @@ dump_twice() {
             -XX:ActiveProcessorCount=2 '-Xlog:cds*=off' '-Xlog:aot*=off' -Xshare:dump -XX:+AOTClassLinking \
             -XX:SharedClassListFile="$lists/$1.list" -XX:SharedArchiveFile="$1.$turn" -cp "$class_path" || exit
     done
-    "$jdk/bin/java" -cp "$classes" io.muster.bench.Undated "$1.1" "$1.2" "$image/cds/$1.jsa"
+    "$jdk/bin/java" -cp "$classes" io.muster.dist.cds.Undated "$1.1" "$1.2" "$image/cds/$1.jsa"
 }
 
 # On an overloaded machine, the JVM's dumps occasionally differ. Only two that agree make an archive.

@@ -34,7 +34,7 @@
     <!-- offline commands only -->
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>keyspace-server</artifactId>
+      <artifactId>offline</artifactId>
     </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
@@ -54,6 +54,12 @@
       <groupId>io.muster</groupId>
       <artifactId>common</artifactId>
       <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <!-- the tests start real members -->
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>keyspace-server</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

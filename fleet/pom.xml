@@ -59,7 +59,7 @@
     <!-- tests create certificates with it -->
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>keyspace-server</artifactId>
+      <artifactId>http</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -5,7 +5,8 @@ set -eu
 export LC_ALL=C
 
 # One line per class: seconds, name, tests, failed, skipped.
-classes=$(find "$1"/*/target/surefire-reports "$1"/*/target/failsafe-reports -name 'TEST-*.xml' 2>/dev/null \
+classes=$(find "$1"/*/target/surefire-reports "$1"/core/*/target/surefire-reports "$1"/lib/*/target/surefire-reports \
+    "$1"/*/target/failsafe-reports -name 'TEST-*.xml' 2>/dev/null \
     -exec grep -h -m 1 '<testsuite ' {} + | awk '
     function attribute(name) {
         match($0, " " name "=\"[^\"]*\"")

@@ -60,7 +60,7 @@ add_native_crypto() {
 }
 
 # the first one has the settings of the log, so that no other is opened to look for them
-join "$home"/lib/common-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/*.jar
+join "$home"/lib/common-*.jar "$home"/lib/host-*.jar "$home"/lib/keyspace-server-*.jar "$home"/lib/*.jar
 
 # made for exactly these jars and this JVM; any other goes on without it, and need not talk about it
 archive=$home/cds/servers.jsa

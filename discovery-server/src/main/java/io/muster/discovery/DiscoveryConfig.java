@@ -5,7 +5,7 @@ import io.muster.discovery.edge.EdgeConfig;
 import io.muster.discovery.http.AdminSecret;
 import io.muster.discovery.registry.Capacity;
 import io.muster.discovery.registry.Lifetimes;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.muster.discovery;
 
+import io.muster.common.flags.Durations;
 import io.muster.discovery.flags.FlagReader;
 import io.muster.discovery.http.AdminSecret;
 import io.muster.discovery.registry.Lifetimes;
-import io.muster.flags.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

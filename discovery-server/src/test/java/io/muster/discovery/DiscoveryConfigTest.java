@@ -11,7 +11,7 @@ import io.muster.discovery.edge.AccessLog;
 import io.muster.discovery.edge.ListenAddress;
 import io.muster.discovery.edge.RequestLimits;
 import io.muster.discovery.registry.Lifetimes;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.tls.TlsFiles;
 import io.muster.keyspace.fixture.CapturedErrors;
 import io.muster.keyspace.fixture.TestAuthority;
-import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.http.HttpResponse;

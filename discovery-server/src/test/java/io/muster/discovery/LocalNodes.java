@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.ProxyServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.muster.discovery;
 
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.TlsChannelCredentials;
 import io.grpc.netty.NettyChannelBuilder;
+import io.muster.common.tls.TlsFiles;
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.fixture.TestAuthority;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.TlsFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

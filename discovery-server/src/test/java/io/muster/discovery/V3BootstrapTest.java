@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
 import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.muster.embedded;
 
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.Directories;
-import io.muster.keyspace.server.log.PendingAddresses;
-import io.muster.keyspace.server.tls.SelfSigned;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.http.tls.SelfSigned;
+import io.muster.storage.DataDir;
+import io.muster.storage.Directories;
+import io.muster.storage.PendingAddresses;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.muster.embedded;
 
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.History;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.common.os.Reason;
+import io.muster.storage.DataDir;
+import io.muster.storage.History;
+import io.muster.storage.UnusableDataDir;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

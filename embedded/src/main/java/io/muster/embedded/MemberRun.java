@@ -1,13 +1,13 @@
 package io.muster.embedded;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.raft.Machine;
-import io.muster.keyspace.server.raft.MemberView;
+import io.muster.member.Machine;
+import io.muster.member.MemberView;
 import io.muster.mvcc.api.Result;
 import java.util.Optional;
 import java.util.concurrent.Executors;

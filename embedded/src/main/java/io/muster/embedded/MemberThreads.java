@@ -1,6 +1,6 @@
 package io.muster.embedded;
 
-import io.muster.keyspace.server.log.Halt;
+import io.muster.storage.Halt;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -1,12 +1,12 @@
 package io.muster.embedded;
 
+import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
-import io.muster.keyspace.server.web.FileDescriptors;
+import io.muster.storage.DataDir;
+import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.muster.embedded;
 
+import io.muster.consensus.MemberRole;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.raft.MemberView;
-import io.muster.keyspace.server.raft.engine.MemberRole;
+import io.muster.member.MemberView;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;

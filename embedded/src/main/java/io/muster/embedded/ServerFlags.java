@@ -1,11 +1,11 @@
 package io.muster.embedded;
 
-import io.muster.admission.StoreDescriptors;
+import io.muster.common.admission.StoreDescriptors;
+import io.muster.common.tls.TlsFiles;
 import io.muster.embedded.ClusterDirectory.Seat;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientLimits;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.web.ClientLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.muster.embedded;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.keyspace.server.raft.V3Log;
+import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Revision;
 import java.util.List;

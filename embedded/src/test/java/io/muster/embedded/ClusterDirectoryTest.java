@@ -4,8 +4,8 @@ import static io.muster.embedded.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.muster.keyspace.server.offline.QuorumRecovery;
-import io.muster.keyspace.server.offline.Readdress;
+import io.muster.offline.QuorumRecovery;
+import io.muster.offline.Readdress;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;

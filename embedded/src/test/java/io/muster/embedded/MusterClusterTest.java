@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.tls.TlsFiles;
 import io.muster.grpc.client.V3Channel;
-import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;

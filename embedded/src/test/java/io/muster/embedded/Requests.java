@@ -9,7 +9,7 @@ import io.muster.grpc.v3.MemberRemoveRequest;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
-import io.muster.keyspace.server.log.DataDir;
+import io.muster.storage.DataDir;
 import java.time.Duration;
 
 /// v3 requests to a member, each on a new connection.

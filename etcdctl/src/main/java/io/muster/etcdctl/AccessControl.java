@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.client.CommandFailure;
+import io.muster.client.Credentials;
+import io.muster.client.ExitCode;
+import io.muster.client.HttpRequest;
 import io.muster.keyspace.wire.AccessJson;
 import io.muster.keyspace.wire.JsonWriter;
 import io.muster.keyspace.wire.V2Request;

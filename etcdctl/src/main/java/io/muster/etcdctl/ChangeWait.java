@@ -1,7 +1,7 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
 import io.muster.keyspace.WatchRequest;
 import java.time.Duration;
 

@@ -1,6 +1,6 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.CommandFailure;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;

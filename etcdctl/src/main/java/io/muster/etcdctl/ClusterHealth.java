@@ -1,12 +1,12 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.ClusterUnavailable;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.Cluster;
+import io.muster.client.ClusterUnavailable;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.client.HttpRequest;
+import io.muster.client.socket.HttpResponse;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.HealthJson;
 import io.muster.keyspace.wire.MalformedBytesException;

@@ -1,6 +1,6 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.client.HttpRequest;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.wire.V2Request;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.CommandFailure;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.offline.OldMember;
 import io.muster.keyspace.store.Tree;
+import io.muster.offline.OldMember;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,16 +1,16 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.offline.Backup;
-import io.muster.keyspace.server.offline.BoltSnapshot;
-import io.muster.keyspace.server.offline.NewCluster;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.os.Reason;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotFile;
 import io.muster.keyspace.wire.V3Dump;
+import io.muster.offline.Backup;
+import io.muster.offline.BoltSnapshot;
+import io.muster.offline.NewCluster;
+import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Arguments.BadFlag;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Arguments.BadFlag;
+import io.muster.common.flags.Flag;
+import io.muster.common.flags.FlagScanner;
+import io.muster.common.os.StandardOutput;
 import io.muster.etcdctl.v3.V3Program;
-import io.muster.flags.FlagScanner;
-import io.muster.keyspace.server.process.StandardOutput;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

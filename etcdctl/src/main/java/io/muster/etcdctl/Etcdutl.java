@@ -1,12 +1,12 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.os.StandardOutput;
 import io.muster.etcdctl.v3.StandardCommands;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.etcdctl.v3.V3Program;
-import io.muster.keyspace.server.process.StandardOutput;
 import java.io.FileDescriptor;
 import java.io.PrintStream;
 import java.util.List;

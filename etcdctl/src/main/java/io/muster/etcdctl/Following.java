@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.offline.OldMember;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.keyspace.store.StoreImage;
+import io.muster.offline.OldMember;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

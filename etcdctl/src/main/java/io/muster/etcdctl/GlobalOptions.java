@@ -1,12 +1,12 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.Credentials;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.client.TlsOptions;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Flag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

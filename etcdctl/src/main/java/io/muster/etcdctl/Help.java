@@ -1,6 +1,6 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.line.Flag;
+import io.muster.common.flags.Flag;
 import java.util.List;
 
 /// The help texts: for the program, for a group of commands, and for one command.

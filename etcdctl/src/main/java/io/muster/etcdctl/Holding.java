@@ -1,7 +1,7 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.etcdctl.v3.Tenure;
 import java.time.Duration;
 import java.util.ArrayList;

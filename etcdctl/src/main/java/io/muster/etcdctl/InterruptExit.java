@@ -1,6 +1,6 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.ExitCode;
 
 /// A shutdown hook for commands that run until they are interrupted. While it is open, SIGINT and SIGTERM end
 /// the process with exit code 0.

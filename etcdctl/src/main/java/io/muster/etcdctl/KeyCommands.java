@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.client.HttpRequest;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.Read;

@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.client.HttpRequest;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.MembersJson;
 import io.muster.keyspace.wire.V2Request;

@@ -1,11 +1,11 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.Credentials;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Flag;
 import io.muster.etcdctl.migrate.Migration;
 import io.muster.etcdctl.migrate.V3Calls;
 import io.muster.etcdctl.v3.Invocation;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Arguments.BadFlag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Arguments.BadFlag;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.ClusterUnavailable;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.client.ClusterUnavailable;
+import io.muster.client.CommandFailure;
+import io.muster.client.HttpRequest;
 import io.muster.etcdctl.v3.Tenure;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;

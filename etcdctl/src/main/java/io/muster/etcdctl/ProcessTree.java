@@ -3,8 +3,8 @@ package io.muster.etcdctl;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import io.muster.keyspace.server.process.CLibrary;
-import io.muster.keyspace.server.process.Signals;
+import io.muster.common.os.CLibrary;
+import io.muster.common.os.Signals;
 import java.lang.invoke.MethodHandle;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.etcdctl.RetryingClient.Result;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;

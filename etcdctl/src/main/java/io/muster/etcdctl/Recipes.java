@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Node;
 import java.time.Duration;

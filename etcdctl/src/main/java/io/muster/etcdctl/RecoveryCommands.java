@@ -1,16 +1,16 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Flag;
+import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.offline.QuorumRecovery;
-import io.muster.keyspace.server.offline.Readdress;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.offline.QuorumRecovery;
+import io.muster.offline.Readdress;
+import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.etcdctl.http.Deadline;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.client.TlsOptions;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Flag;
+import io.muster.common.net.Deadline;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;

@@ -1,12 +1,12 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.client.HttpRequest;
+import io.muster.client.TlsOptions;
+import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.http.Deadline;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.net.Deadline;
 import io.muster.keyspace.Read;
 
 /// The run of one command against one cluster.

@@ -1,7 +1,7 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.process.Signals;
+import io.muster.client.ExitCode;
+import io.muster.common.os.Signals;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

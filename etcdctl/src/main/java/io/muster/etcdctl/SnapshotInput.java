@@ -1,10 +1,10 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.keyspace.server.offline.BoltSnapshot;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.client.CommandFailure;
+import io.muster.common.os.Reason;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.offline.BoltSnapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

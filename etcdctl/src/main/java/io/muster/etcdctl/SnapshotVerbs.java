@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Flag;
 import io.muster.etcdctl.v3.CallFailure;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Printer.Format;
@@ -13,7 +13,7 @@ import io.muster.etcdctl.v3.V3Stream;
 import io.muster.grpc.Code;
 import io.muster.grpc.v3.SnapshotRequest;
 import io.muster.grpc.v3.SnapshotResponse;
-import io.muster.keyspace.server.offline.NewCluster;
+import io.muster.offline.NewCluster;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;

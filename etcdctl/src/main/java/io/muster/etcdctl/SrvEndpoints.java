@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.bootstrap.SrvRecords;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.common.net.SrvRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -2,9 +2,9 @@ package io.muster.etcdctl;
 
 import io.muster.keyspace.Key;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.offline.Backup;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
+import io.muster.offline.Backup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

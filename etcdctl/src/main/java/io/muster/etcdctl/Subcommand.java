@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.http.Deadline;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.net.Deadline;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Read;

@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.os.Reason;
 import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;

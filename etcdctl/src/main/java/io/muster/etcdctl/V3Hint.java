@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.HttpRequest;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.HttpRequest;
 import io.muster.keyspace.wire.Utf8;
 import java.io.IOException;
 import java.util.Base64;

@@ -1,12 +1,12 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.common.os.Reason;
 import io.muster.etcdctl.v3.Host;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Tenure;
-import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.Utf8;
 import java.io.File;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Flag;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

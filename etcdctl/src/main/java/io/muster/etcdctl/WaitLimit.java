@@ -1,9 +1,9 @@
 package io.muster.etcdctl;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.http.Deadline;
-import io.muster.etcdctl.line.Arguments;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.net.Deadline;
 import java.time.Duration;
 
 /// How long a command waits for its turn, with the options of flock(1).

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.Credentials;
 import io.muster.embedded.FaultProxy;
-import io.muster.etcdctl.cluster.Credentials;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

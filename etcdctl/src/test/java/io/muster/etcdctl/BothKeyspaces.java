@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.Cluster;
+import io.muster.client.Endpoint;
+import io.muster.client.HttpRequest;
+import io.muster.client.TlsOptions;
+import io.muster.client.socket.HttpResponse;
 import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.LeaseLeasesRequest;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.OldData;
+import io.muster.common.tls.Digests;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.log.TakenOverDir;
-import io.muster.keyspace.server.tls.Digests;
+import io.muster.storage.TakenOverDir;
 import io.muster.testing.Eventually;
+import io.muster.testing.OldData;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
 import java.io.IOException;

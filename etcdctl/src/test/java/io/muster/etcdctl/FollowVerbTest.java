@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.TlsOptions;
 import io.muster.embedded.FaultProxy;
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;

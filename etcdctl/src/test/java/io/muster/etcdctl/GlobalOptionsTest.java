@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.etcdctl.line.Arguments;
+import io.muster.client.Credentials;
+import io.muster.client.Endpoint;
+import io.muster.client.TlsOptions;
+import io.muster.common.flags.Arguments;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.client.TlsOptions;
 import io.muster.embedded.FaultProxy;
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.TlsOptions;
 import io.muster.etcdctl.migrate.Migration;
 import io.muster.etcdctl.migrate.V2Keys;
 import io.muster.etcdctl.migrate.V2Keys.Entry;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.etcd.EtcdOrigin;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.DataSettings;
-import io.muster.keyspace.server.log.Retention;
+import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.storage.DataDir;
+import io.muster.storage.DataSettings;
+import io.muster.storage.Retention;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.URI;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
 import io.muster.keyspace.fixture.DnsResponder;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

@@ -3,9 +3,9 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Flag;
 import io.muster.embedded.FaultProxy;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

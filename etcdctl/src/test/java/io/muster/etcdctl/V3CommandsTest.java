@@ -3,9 +3,9 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.TlsOptions;
+import io.muster.client.Cluster;
+import io.muster.client.Endpoint;
+import io.muster.client.TlsOptions;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.InputStream;

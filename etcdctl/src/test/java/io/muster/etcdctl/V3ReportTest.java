@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.ExitCode;
 import io.muster.embedded.FaultProxy;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.OldData;
-import io.muster.keyspace.server.etcd.Takeover;
-import io.muster.keyspace.server.log.DataSettings;
-import io.muster.keyspace.server.log.Retention;
+import io.muster.offline.etcd.Takeover;
+import io.muster.storage.DataSettings;
+import io.muster.storage.Retention;
 import io.muster.testing.Eventually;
+import io.muster.testing.OldData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,7 +1,7 @@
 package io.muster.fleetctl;
 
-import io.muster.flags.Booleans;
-import io.muster.flags.FlagScanner;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.FlagScanner;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

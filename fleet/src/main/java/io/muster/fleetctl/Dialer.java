@@ -1,10 +1,10 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.etcdctl.http.Connection;
-import io.muster.etcdctl.http.Deadline;
-import io.muster.etcdctl.http.TcpDialer;
+import io.muster.client.Endpoint;
+import io.muster.client.TlsOptions;
+import io.muster.client.socket.Connection;
+import io.muster.common.net.Deadline;
+import io.muster.common.net.TcpDialer;
 import java.io.IOException;
 import java.nio.file.Path;
 import javax.net.ssl.SSLSocketFactory;
@@ -76,7 +76,7 @@ final class Dialer {
             return tls.context().getSocketFactory();
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
-        } catch (io.muster.etcdctl.cluster.CommandFailure e) {
+        } catch (io.muster.client.CommandFailure e) {
             throw new CommandFailure("Unable to initialize client: " + e.lines());
         }
     }

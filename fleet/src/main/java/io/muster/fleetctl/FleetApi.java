@@ -1,8 +1,8 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.cluster.MemberUnreachable;
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.HttpRequest;
+import io.muster.client.MemberUnreachable;
+import io.muster.client.socket.HttpResponse;
 import io.muster.fleet.api.ApiJson;
 import io.muster.fleet.api.Printout;
 import io.muster.fleet.json.JsonValue;

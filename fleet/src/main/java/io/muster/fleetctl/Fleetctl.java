@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.keyspace.server.process.StandardOutput;
+import io.muster.common.os.StandardOutput;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.cluster.ClusterUnavailable;
-import io.muster.etcdctl.cluster.Failover;
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.cluster.MemberUnreachable;
-import io.muster.etcdctl.cluster.Transport;
-import io.muster.etcdctl.http.Deadline;
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.ClusterUnavailable;
+import io.muster.client.Failover;
+import io.muster.client.HttpRequest;
+import io.muster.client.MemberUnreachable;
+import io.muster.client.Transport;
+import io.muster.client.socket.HttpResponse;
+import io.muster.common.net.Deadline;
 import io.muster.fleet.store.KeyspaceAnswer;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.SharedKeyspace;

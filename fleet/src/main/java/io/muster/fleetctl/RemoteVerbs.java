@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.http.Connection;
+import io.muster.client.socket.Connection;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.StoredUnit;
 import io.muster.fleet.unit.TargetState;

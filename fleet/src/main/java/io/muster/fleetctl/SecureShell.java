@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.http.Connection;
+import io.muster.client.socket.Connection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

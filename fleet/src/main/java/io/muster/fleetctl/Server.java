@@ -1,11 +1,11 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.cluster.MemberUnreachable;
-import io.muster.etcdctl.http.Deadline;
-import io.muster.etcdctl.http.HttpExchange;
-import io.muster.etcdctl.http.HttpResponse;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.client.HttpRequest;
+import io.muster.client.MemberUnreachable;
+import io.muster.client.socket.HttpExchange;
+import io.muster.client.socket.HttpResponse;
+import io.muster.common.net.Deadline;
+import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLEncoder;

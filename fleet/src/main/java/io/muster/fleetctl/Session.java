@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.keyspace.server.process.Reason;
+import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

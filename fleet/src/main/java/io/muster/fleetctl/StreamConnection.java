@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.http.Connection;
+import io.muster.client.socket.Connection;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.muster.fleetctl;
 
+import io.muster.common.os.Reason;
 import io.muster.fleet.plan.Admission;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.muster.fleetctl;
 
-import io.muster.etcdctl.http.Deadline;
+import io.muster.common.net.Deadline;
 import java.time.Duration;
 
 /// The clock by which commands wait for units. Tests substitute one that does not sleep.

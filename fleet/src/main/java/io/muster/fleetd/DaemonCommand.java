@@ -1,7 +1,7 @@
 package io.muster.fleetd;
 
-import io.muster.flags.Booleans;
-import io.muster.flags.FlagScanner;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.FlagScanner;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package io.muster.fleetd;
 
+import io.muster.common.os.Reason;
+import io.muster.common.os.Signals;
+import io.muster.common.os.StandardOutput;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.fleetd.api.ApiServer;
 import io.muster.fleetd.machine.DBusSystemd;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.process.Signals;
-import io.muster.keyspace.server.process.StandardOutput;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package io.muster.fleetd;
 
-import io.muster.flags.Booleans;
-import io.muster.flags.Durations;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.Durations;
+import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsFiles;
 import io.muster.fleetd.api.Access;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.TlsFiles;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;

@@ -1,6 +1,9 @@
 package io.muster.fleetd;
 
-import io.muster.etcdctl.http.Deadline;
+import io.muster.common.net.Deadline;
+import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
@@ -10,9 +13,6 @@ import io.muster.fleetd.machine.Systemd;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.fleetd.store.LocalState;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.tls.TlsFiles;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;
 import io.muster.fleetd.api.Access;
@@ -11,9 +12,8 @@ import io.muster.fleetd.api.ApiServer;
 import io.muster.fleetd.api.FleetApi;
 import io.muster.fleetd.store.Answer;
 import io.muster.fleetd.store.KeyspaceClient;
+import io.muster.http.tls.SelfSigned;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.tls.SelfSigned;
-import io.muster.keyspace.server.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

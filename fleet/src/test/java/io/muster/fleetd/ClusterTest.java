@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.net.Deadline;
 import io.muster.embedded.MusterCluster;
-import io.muster.etcdctl.http.Deadline;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
 import io.muster.fleet.store.Registry;

@@ -3,6 +3,7 @@ package io.muster.fleetd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.tls.TlsFiles;
 import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
@@ -10,9 +11,8 @@ import io.muster.fleet.store.Registry;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.store.KeyspaceClient;
+import io.muster.http.tls.SelfSigned;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.tls.SelfSigned;
-import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -1,10 +1,10 @@
 package io.muster.locksmith;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Arguments.BadFlag;
-import io.muster.etcdctl.line.Flag;
-import io.muster.keyspace.server.process.StandardOutput;
+import io.muster.client.CommandFailure;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Arguments.BadFlag;
+import io.muster.common.flags.Flag;
+import io.muster.common.os.StandardOutput;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;

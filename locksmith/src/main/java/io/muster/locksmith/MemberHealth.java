@@ -1,11 +1,11 @@
 package io.muster.locksmith;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.ClusterUnavailable;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.cluster.MemberUnreachable;
+import io.muster.client.Cluster;
+import io.muster.client.ClusterUnavailable;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.HttpRequest;
+import io.muster.client.MemberUnreachable;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.HealthJson;
 import io.muster.keyspace.wire.MalformedBytesException;

@@ -1,14 +1,14 @@
 package io.muster.locksmith;
 
-import io.muster.etcdctl.cluster.Cluster;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.cluster.TlsOptions;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Flag;
-import io.muster.flags.Booleans;
+import io.muster.client.Cluster;
+import io.muster.client.CommandFailure;
+import io.muster.client.Credentials;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.client.TlsOptions;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.Flag;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.Arrays;

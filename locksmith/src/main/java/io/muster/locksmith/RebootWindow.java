@@ -1,6 +1,6 @@
 package io.muster.locksmith;
 
-import io.muster.flags.Durations;
+import io.muster.common.flags.Durations;
 import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.LocalTime;

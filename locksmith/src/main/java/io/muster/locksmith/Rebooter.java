@@ -1,6 +1,6 @@
 package io.muster.locksmith;
 
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.CommandFailure;
 import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.LockOutcome.Done;
 import io.muster.keyspace.reboot.LockOutcome.Reason;

@@ -1,7 +1,7 @@
 package io.muster.locksmith;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.LockOutcome.Done;
 import io.muster.keyspace.reboot.LockOutcome.Refused;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.CommandFailure;
+import io.muster.common.flags.Arguments;
 import io.muster.embedded.FaultProxy;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.line.Arguments;
 import io.muster.keyspace.reboot.LockOutcome.Done;
 import java.io.IOException;
 import java.nio.file.Files;

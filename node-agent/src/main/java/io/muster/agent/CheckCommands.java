@@ -2,7 +2,7 @@ package io.muster.agent;
 
 import io.muster.cloudconfig.schema.Explanation;
 import io.muster.cloudconfig.schema.JsonSchema;
-import io.muster.keyspace.server.process.StandardOutput;
+import io.muster.common.os.StandardOutput;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.muster.agent;
 
-import io.muster.keyspace.server.process.ProductVersion;
-import io.muster.keyspace.server.process.StandardOutput;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.common.os.StandardOutput;
+import io.muster.common.tls.TlsFiles;
+import io.muster.host.process.ProductVersion;
+import io.muster.host.process.StartFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

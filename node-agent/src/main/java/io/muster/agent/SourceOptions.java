@@ -20,7 +20,7 @@ import io.muster.agent.datasource.UrlSource;
 import io.muster.agent.datasource.Waagent;
 import io.muster.agent.netconf.NetconfFormat;
 import io.muster.cloudconfig.Scope;
-import io.muster.keyspace.server.webclient.ProxyRules;
+import io.muster.http.client.ProxyRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

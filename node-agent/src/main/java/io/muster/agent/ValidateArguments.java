@@ -3,7 +3,7 @@ package io.muster.agent;
 import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.report.ReportFormat;
-import io.muster.flags.FlagScanner;
+import io.muster.common.flags.FlagScanner;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

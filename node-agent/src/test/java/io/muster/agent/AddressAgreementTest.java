@@ -2,8 +2,8 @@ package io.muster.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.keyspace.server.bootstrap.InitialCluster;
-import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.http.server.ServerUrl;
+import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

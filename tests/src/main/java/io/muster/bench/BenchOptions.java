@@ -1,7 +1,7 @@
 package io.muster.bench;
 
-import io.muster.flags.Booleans;
-import io.muster.flags.FlagScanner;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.FlagScanner;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

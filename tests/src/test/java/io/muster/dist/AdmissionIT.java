@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Nesting;
 import io.muster.bench.V2Client;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Nesting;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.OutputStream;

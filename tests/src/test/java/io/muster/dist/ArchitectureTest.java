@@ -19,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -76,21 +75,13 @@ class ArchitectureTest {
     }
 
     @Test
-    void etcdctlUsesTheServerForOfflineCommandsOnly() {
-        DescribedPredicate<JavaClass> offline =
-                resideInAnyPackage(SERVER + "offline").or(nameMatching(".*\\.UnusableDataDir"));
-
-        forbid(in("etcdctl"), in("keyspace-server").and(not(offline)));
-    }
-
-    @Test
     void packagesHaveNoCycles() {
         slices().matching("io.muster.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
     void librariesStayInTheirPackages() {
-        forbid(not(resideInAnyPackage(SERVER + "raft.engine")), resideInAnyPackage("io.microraft.."));
+        forbid(not(in("consensus")), resideInAnyPackage("io.microraft.."));
         forbid(not(in("grpc", "grpc-messages")), resideInAnyPackage("io.grpc..", "io.netty.."));
         forbid(not(resideInAnyPackage("io.muster.cloudconfig", "io.muster.etcdctl")), resideInAnyPackage("org.yaml.."));
         forbid(not(V3_DISK), resideInAnyPackage("org.rocksdb.."));
@@ -99,23 +90,18 @@ class ArchitectureTest {
 
     @Test
     void httpServerStaysAtTheEdges() {
-        String[] serverEdges = Stream.of(
-                        "api",
-                        "console",
-                        "page",
-                        "web",
-                        "webclient",
-                        "peer",
-                        "proxy",
-                        "tls",
-                        "v04",
-                        "v3.port",
-                        "v3.gateway")
-                .map(name -> SERVER + name)
-                .toArray(String[]::new);
         DescribedPredicate<JavaClass> edges = in("discovery-server", "grpc")
-                .or(in("keyspace-server").and(resideInAnyPackage(serverEdges)))
-                .or(resideInAnyPackage("io.muster.fleetd.api"));
+                .or(in("http").and(not(resideInAnyPackage("io.muster.http.crypto"))))
+                .or(resideInAnyPackage(
+                        "io.muster.api.console",
+                        "io.muster.api.keys",
+                        "io.muster.api.v2",
+                        "io.muster.api.v3.gateway",
+                        "io.muster.api.v3.port",
+                        "io.muster.fleetd.api",
+                        "io.muster.member.peer",
+                        SERVER + "proxy",
+                        SERVER + "v04"));
 
         forbid(not(edges), resideInAnyPackage("org.eclipse.jetty..", "io.javalin.."));
     }
@@ -124,9 +110,9 @@ class ArchitectureTest {
     @Test
     void requestsTakeTheAdmissionPath() {
         String fleet = "io\\.muster\\.fleetd\\.api\\.";
-        String web = SERVER + "web\\.";
+        String web = "io\\.muster\\.http\\.server\\.";
         forbidCalls(
-                not(nameMatching(web + "RequestBody|" + fleet + "Bodies|" + SERVER + "(webclient|proxy)\\..*")),
+                not(nameMatching(web + "RequestBody|" + fleet + "Bodies|.*\\.(http\\.client|server\\.proxy)\\..*")),
                 "org\\.eclipse\\.jetty\\.(server\\.Request\\.(read|demand|asInputStream|getParameters\\w*)"
                         + "|io\\.Content\\$Source\\.\\w+|io\\.Content\\.copy|server\\.FormFields\\.\\w+)");
         forbidCalls(resideInAnyPackage(SERVER + "proxy"), "org\\.eclipse\\.jetty\\.server\\.Request\\.(read|demand)");
@@ -197,7 +183,20 @@ class ArchitectureTest {
     /// Names that differ only by a plural `s` are as easy to confuse as equal ones.
     @Test
     void serverClassNamesAreUnique() {
-        List<String> names = CLASSES.that(in("keyspace", "keyspace-server", "discovery-server", "grpc")).stream()
+        List<String> names = CLASSES
+                .that(in(
+                        "keyspace",
+                        "host",
+                        "http",
+                        "storage",
+                        "consensus",
+                        "member",
+                        "offline",
+                        "api",
+                        "keyspace-server",
+                        "discovery-server",
+                        "grpc"))
+                .stream()
                 .filter(JavaClass::isTopLevelClass)
                 .map(JavaClass::getSimpleName)
                 .filter(name -> !name.equals("package-info"))

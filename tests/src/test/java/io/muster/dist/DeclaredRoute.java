@@ -1,9 +1,9 @@
 package io.muster.dist;
 
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
-import io.muster.admission.RouteTable;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
+import io.muster.common.admission.RouteTable;
 import java.util.List;
 import java.util.regex.Pattern;
 

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.bench.Image;
+import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.fixture.TestAuthority;
-import io.muster.keyspace.server.tls.UnusableTls;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.muster.dist;
 
 import io.muster.dist.HelpText.Entry;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

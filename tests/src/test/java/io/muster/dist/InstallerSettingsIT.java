@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.dist.Installer.Node;
 import io.muster.keyspace.fixture.ClientCertificates;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.fixture.TestAuthority.Identity;
 import io.muster.keyspace.fixture.TestExtensions;
 import io.muster.keyspace.fixture.TlsProbe;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;

@@ -6,8 +6,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
 import javax.xml.xpath.XPathNodes;
@@ -17,16 +20,25 @@ import org.xml.sax.InputSource;
 final class Reactor {
     static final Path ROOT = root();
 
+    private static final Map<String, Path> DIRECTORIES = select(ROOT, "/*/*[local-name()='modules']/*").stream()
+            .map(ROOT::resolve)
+            .collect(Collectors.toMap(directory -> directory.getFileName().toString(), directory -> directory));
+
     private Reactor() {}
 
+    /// The artifact IDs, which are also the names of the directories.
     static Set<String> modules() {
-        return select(ROOT, "/*/*[local-name()='modules']/*");
+        return new TreeSet<>(DIRECTORIES.keySet());
+    }
+
+    static Path directory(String module) {
+        return Objects.requireNonNull(DIRECTORIES.get(module), module);
     }
 
     /// The modules that a module's POM names outside the test scope.
     static Set<String> dependencies(String module) {
         return select(
-                ROOT.resolve(module),
+                directory(module),
                 "/*/*[local-name()='dependencies']/*[*[local-name()='groupId']='io.muster']"
                         + "[not(*[local-name()='scope']='test')]/*[local-name()='artifactId']");
     }
@@ -42,7 +54,10 @@ final class Reactor {
     static String moduleOf(JavaClass type) {
         String location = type.getSource().orElseThrow().getUri().toString();
         Path file = Path.of(URI.create(location.replaceFirst("^jar:", "")));
-        return ROOT.relativize(file).getName(0).toString();
+        return modules().stream()
+                .filter(module -> file.startsWith(directory(module)))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(file + " is in no module"));
     }
 
     private static Set<String> select(Path module, String expression) {

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.bench.V2Client;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.fixture.TestAuthority;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
 import io.muster.testing.Eventually;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,9 +2,9 @@ package io.muster.dist;
 
 import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.fixture.TestAuthority;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;

@@ -24,7 +24,7 @@ class SourceRulesTest {
     @BeforeAll
     static void readSources() throws IOException {
         for (String module : Reactor.modules()) {
-            Path directory = Reactor.ROOT.resolve(module).resolve("src/main/java");
+            Path directory = Reactor.directory(module).resolve("src/main/java");
             if (Files.isDirectory(directory)) {
                 try (Stream<Path> files = Files.walk(directory)) {
                     for (Path file : files.filter(Files::isRegularFile).toList()) {

@@ -1,7 +1,7 @@
 package io.muster.discovery.backend;
 
+import io.muster.consensus.RaftStatus;
 import io.muster.keyspace.Keyspace;
-import io.muster.keyspace.server.raft.engine.RaftStatus;
 
 /// The keyspace that stores the tokens. Every method may be called from any thread.
 public interface Backend extends AutoCloseable {

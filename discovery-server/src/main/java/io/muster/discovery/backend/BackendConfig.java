@@ -1,14 +1,14 @@
 package io.muster.discovery.backend;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.ClientTls;
+import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsSettings;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.member.cluster.InitialCluster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

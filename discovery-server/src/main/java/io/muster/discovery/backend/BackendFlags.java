@@ -1,12 +1,12 @@
 package io.muster.discovery.backend;
 
+import io.muster.common.tls.TlsFiles;
 import io.muster.discovery.flags.FlagReader;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsSettings;
+import io.muster.member.cluster.InitialCluster;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;

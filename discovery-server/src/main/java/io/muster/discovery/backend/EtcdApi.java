@@ -1,7 +1,7 @@
 package io.muster.discovery.backend;
 
+import io.muster.consensus.RaftStatus;
 import io.muster.keyspace.Keyspace;
-import io.muster.keyspace.server.raft.engine.RaftStatus;
 
 /// The keyspace of an external etcd, by one of its APIs.
 interface EtcdApi extends Keyspace {

@@ -1,12 +1,12 @@
 package io.muster.discovery.backend;
 
+import io.muster.consensus.RaftStatus;
 import io.muster.grpc.client.EtcdAccess;
 import io.muster.grpc.client.EtcdClient;
+import io.muster.http.client.ProxyRules;
+import io.muster.http.client.WebClient;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.Keyspace;
-import io.muster.keyspace.server.raft.engine.RaftStatus;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.webclient.ProxyRules;
-import io.muster.keyspace.server.webclient.WebClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.muster.discovery.backend;
 
-import io.muster.etcdctl.cluster.ClusterUnavailable;
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.ClusterUnavailable;
+import io.muster.client.socket.HttpResponse;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Outcome;

@@ -1,13 +1,13 @@
 package io.muster.discovery.backend;
 
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.peer.PeerPort;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.tls.ServerTls;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsSettings;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.ClientTls;
+import io.muster.http.tls.ServerTls;
+import io.muster.http.tls.TlsSettings;
+import io.muster.member.peer.PeerPort;
 import java.net.InetAddress;
 import java.util.List;
 import org.slf4j.Logger;

@@ -1,11 +1,11 @@
 package io.muster.discovery.backend;
 
+import io.muster.consensus.RaftStatus;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.raft.engine.RaftStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

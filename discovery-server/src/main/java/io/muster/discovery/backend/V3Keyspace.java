@@ -1,6 +1,8 @@
 package io.muster.discovery.backend;
 
 import com.google.protobuf.ByteString;
+import io.muster.consensus.MemberRole;
+import io.muster.consensus.RaftStatus;
 import io.muster.grpc.Code;
 import io.muster.grpc.GrpcReply;
 import io.muster.grpc.Refusal;
@@ -30,8 +32,6 @@ import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.raft.engine.MemberRole;
-import io.muster.keyspace.server.raft.engine.RaftStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.muster.discovery.edge;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.wire.JsonWriter;
 import java.io.IOException;
 import java.io.StringWriter;

@@ -2,8 +2,8 @@ package io.muster.discovery.edge;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.keyspace.server.web.ClientCounter;
-import io.muster.keyspace.server.web.PortUsage;
+import io.muster.http.server.ClientCounter;
+import io.muster.http.server.PortUsage;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;

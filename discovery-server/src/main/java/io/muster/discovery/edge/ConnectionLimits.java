@@ -1,6 +1,6 @@
 package io.muster.discovery.edge;
 
-import io.muster.keyspace.server.web.ClientLimits;
+import io.muster.http.server.ClientLimits;
 import java.time.Duration;
 import java.util.Optional;
 

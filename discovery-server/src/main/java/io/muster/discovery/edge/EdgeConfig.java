@@ -1,6 +1,6 @@
 package io.muster.discovery.edge;
 
-import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.common.tls.TlsFiles;
 import java.util.List;
 import java.util.Optional;
 import org.eclipse.jetty.util.InetAddressSet;

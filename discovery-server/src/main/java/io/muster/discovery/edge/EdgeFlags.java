@@ -1,7 +1,7 @@
 package io.muster.discovery.edge;
 
+import io.muster.common.tls.TlsFiles;
 import io.muster.discovery.flags.FlagReader;
-import io.muster.keyspace.server.tls.TlsFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,7 +2,7 @@ package io.muster.discovery.edge;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.http.server.RequestTarget;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.muster.discovery.edge;
 
-import io.muster.keyspace.server.config.ServerUrl;
+import io.muster.http.server.ServerUrl;
 
 /// A listen address.
 ///

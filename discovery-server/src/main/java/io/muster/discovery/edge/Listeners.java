@@ -1,13 +1,13 @@
 package io.muster.discovery.edge;
 
 import io.javalin.config.JavalinConfig;
-import io.muster.keyspace.server.ClientSockets;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ServerTls;
-import io.muster.keyspace.server.tls.UnusableTls;
-import io.muster.keyspace.server.web.Http2Service;
-import io.muster.keyspace.server.web.HttpServerSetup;
-import io.muster.keyspace.server.web.PortUsage;
+import io.muster.common.tls.UnusableTls;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientSockets;
+import io.muster.http.server.Http2Service;
+import io.muster.http.server.HttpServerSetup;
+import io.muster.http.server.PortUsage;
+import io.muster.http.tls.ServerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,9 +2,9 @@ package io.muster.discovery.edge;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.keyspace.server.web.ClientCounter;
-import io.muster.keyspace.server.web.RequestPath;
-import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.http.server.ClientCounter;
+import io.muster.http.server.RequestPath;
+import io.muster.http.server.RequestTarget;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;

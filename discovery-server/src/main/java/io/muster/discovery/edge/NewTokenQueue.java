@@ -1,8 +1,8 @@
 package io.muster.discovery.edge;
 
-import io.muster.keyspace.server.web.ClientConnector;
-import io.muster.keyspace.server.web.ClientCounter;
-import io.muster.keyspace.server.web.RequestBody;
+import io.muster.http.server.ClientConnector;
+import io.muster.http.server.ClientCounter;
+import io.muster.http.server.RequestBody;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -2,7 +2,7 @@ package io.muster.discovery.edge;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.keyspace.server.web.ClientCounter;
+import io.muster.http.server.ClientCounter;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;

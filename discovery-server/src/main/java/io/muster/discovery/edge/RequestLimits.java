@@ -1,7 +1,7 @@
 package io.muster.discovery.edge;
 
-import io.muster.admission.Body;
-import io.muster.keyspace.server.web.ClientLimits;
+import io.muster.common.admission.Body;
+import io.muster.http.server.ClientLimits;
 
 /// The limits of one client, identified by its address. They are generous: a data centre behind one address can
 /// bootstrap all its clusters.

@@ -1,7 +1,7 @@
 package io.muster.discovery.edge;
 
 import io.muster.discovery.flags.FlagReader;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channel;

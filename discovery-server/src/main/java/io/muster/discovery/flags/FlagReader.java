@@ -1,7 +1,7 @@
 package io.muster.discovery.flags;
 
-import io.muster.flags.Booleans;
-import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.common.flags.Booleans;
+import io.muster.common.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.muster.discovery.http;
 
-import io.muster.keyspace.server.tls.Digests;
+import io.muster.common.tls.Digests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.muster.keyspace.server.process.ProcessMeters;
+import io.muster.host.process.ProcessMeters;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.muster.discovery.http;
 
+import io.muster.api.keys.Form;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryFull;
-import io.muster.keyspace.server.api.Form;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package io.muster.discovery.http;
 
 import io.javalin.http.Context;
+import io.muster.http.server.Exchange;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.server.web.Exchange;
 import io.muster.keyspace.wire.EventJson;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpHeader;

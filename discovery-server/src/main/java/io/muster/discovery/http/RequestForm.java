@@ -1,10 +1,10 @@
 package io.muster.discovery.http;
 
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.api.Form;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.FormBody;
-import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.api.Dialect;
+import io.muster.api.keys.Form;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.FormBody;
+import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.wire.Utf8;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;

@@ -1,15 +1,15 @@
 package io.muster.discovery.http;
 
 import io.javalin.http.Context;
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.Registry;
-import io.muster.keyspace.server.web.ClientConnector;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.Redirect;
-import io.muster.keyspace.server.web.Routes;
+import io.muster.http.server.ClientConnector;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.Redirect;
+import io.muster.http.server.Routes;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;

@@ -1,10 +1,10 @@
 package io.muster.discovery.http;
 
-import io.muster.admission.Audience;
+import io.muster.common.admission.Audience;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.Gatekeeper;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.Gatekeeper;
 import java.util.Optional;
 import java.util.Set;
 import org.eclipse.jetty.http.HttpHeader;

@@ -2,17 +2,17 @@ package io.muster.discovery.http;
 
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
 import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.Routes;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.Routes;
 import java.util.List;
 import java.util.Optional;
 

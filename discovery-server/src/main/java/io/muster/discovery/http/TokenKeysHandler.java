@@ -1,18 +1,18 @@
 package io.muster.discovery.http;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.api.keys.ClientSettings;
+import io.muster.api.keys.KeysHandler;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.PortUsage;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.api.KeysHandler;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.PortUsage;
 import org.jspecify.annotations.Nullable;
 
 /// The handler of keys below tokens. It answers as `/v2/keys` does.

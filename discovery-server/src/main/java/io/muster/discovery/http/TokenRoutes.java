@@ -1,16 +1,16 @@
 package io.muster.discovery.http;
 
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
+import io.muster.api.keys.ClientSettings;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.Token;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.PortUsage;
+import io.muster.http.server.Routes;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.PortUsage;
-import io.muster.keyspace.server.web.Routes;
 import java.util.List;
 import java.util.Set;
 import org.eclipse.jetty.server.Request;

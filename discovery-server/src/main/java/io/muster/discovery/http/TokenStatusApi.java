@@ -1,9 +1,9 @@
 package io.muster.discovery.http;
 
 import io.javalin.http.Context;
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.edge.PublicUrl;
 import io.muster.discovery.registry.BootReportStore;
@@ -11,10 +11,10 @@ import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
 import io.muster.discovery.registry.TokenView.BootReport;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.Routes;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.Routes;
 import io.muster.keyspace.wire.Utf8;
 import java.time.InstantSource;
 import java.util.List;

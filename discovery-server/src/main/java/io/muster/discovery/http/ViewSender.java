@@ -1,8 +1,8 @@
 package io.muster.discovery.http;
 
 import io.javalin.http.Context;
-import io.muster.admission.Budget;
-import io.muster.admission.Reservation;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.Reservation;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.JsonWriter;

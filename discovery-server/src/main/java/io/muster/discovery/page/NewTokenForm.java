@@ -1,15 +1,15 @@
 package io.muster.discovery.page;
 
+import io.muster.api.keys.Form;
 import io.muster.discovery.http.Metrics;
 import io.muster.discovery.http.RequestForm;
 import io.muster.discovery.registry.ClusterSize;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.server.api.Form;
-import io.muster.keyspace.server.page.Excerpt;
-import io.muster.keyspace.server.page.PageSender;
-import io.muster.keyspace.server.web.Exchange;
+import io.muster.http.page.Excerpt;
+import io.muster.http.page.PageSender;
+import io.muster.http.server.Exchange;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.http.HttpHeader;

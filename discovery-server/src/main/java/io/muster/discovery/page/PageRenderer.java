@@ -5,10 +5,10 @@ import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.Token;
 import io.muster.discovery.registry.TokenView;
-import io.muster.keyspace.server.page.Assets;
-import io.muster.keyspace.server.page.Page;
-import io.muster.keyspace.server.page.PageTemplates;
-import io.muster.keyspace.server.page.PageUpdate;
+import io.muster.http.page.Assets;
+import io.muster.http.page.Page;
+import io.muster.http.page.PageTemplates;
+import io.muster.http.page.PageUpdate;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

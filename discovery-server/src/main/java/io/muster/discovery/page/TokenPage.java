@@ -2,8 +2,8 @@ package io.muster.discovery.page;
 
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.TokenView;
-import io.muster.keyspace.server.page.Assets;
-import io.muster.keyspace.server.page.Excerpt;
+import io.muster.http.page.Assets;
+import io.muster.http.page.Excerpt;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

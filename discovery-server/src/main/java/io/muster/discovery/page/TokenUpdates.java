@@ -4,8 +4,8 @@ import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;
 import io.muster.discovery.registry.Token;
-import io.muster.keyspace.server.page.LiveSource;
-import io.muster.keyspace.server.page.PageUpdate;
+import io.muster.http.page.LiveSource;
+import io.muster.http.page.PageUpdate;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.muster.discovery.registry;
 
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
+import io.muster.member.cluster.InitialCluster;
 import java.util.List;
 
 /// The value that a node registers. The two generations of etcd write different ones.

@@ -1,7 +1,7 @@
 package io.muster.discovery.registry;
 
+import io.muster.common.tls.Digests;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.tls.Digests;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package io.muster.discovery.v3;
 
-import io.muster.admission.Audience;
-import io.muster.admission.Budget;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Budget;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.registry.Registry;
 import io.muster.discovery.registry.RegistryUnavailable;

@@ -1,6 +1,6 @@
 package io.muster.discovery.v3;
 
-import io.muster.admission.Budget;
+import io.muster.common.admission.Budget;
 import io.muster.grpc.GrpcReply;
 import io.muster.grpc.v3.WatchCreateRequest;
 import java.util.ArrayDeque;

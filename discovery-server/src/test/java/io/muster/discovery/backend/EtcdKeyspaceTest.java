@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.sun.net.httpserver.HttpServer;
+import io.muster.http.client.ProxyRules;
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Read;
-import io.muster.keyspace.server.webclient.ProxyRules;
-import io.muster.keyspace.server.webclient.WebClient;
 import io.muster.keyspace.wire.EventJson;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.muster.etcdctl.migrate;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.http.Deadline;
+import io.muster.client.CommandFailure;
+import io.muster.common.net.Deadline;
 import io.muster.etcdctl.migrate.V2Keys.Expiry;
 import io.muster.etcdctl.migrate.V3Calls.Reply;
 import io.muster.grpc.Code;

@@ -1,7 +1,7 @@
 package io.muster.etcdctl.migrate;
 
 import com.google.protobuf.ByteString;
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.CommandFailure;
 import io.muster.etcdctl.migrate.V3Calls.Reply;
 import io.muster.grpc.Code;
 import io.muster.grpc.v3.Compare;

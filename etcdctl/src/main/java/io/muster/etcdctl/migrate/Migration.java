@@ -4,8 +4,8 @@ import static io.muster.etcdctl.migrate.Report.count;
 import static io.muster.etcdctl.migrate.V3Range.bytes;
 
 import com.google.protobuf.ByteString;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.etcdctl.migrate.CopyTxn.Outcome;
 import io.muster.etcdctl.v3.Host;
 import io.muster.grpc.v3.PutRequest;

@@ -1,7 +1,7 @@
 package io.muster.etcdctl.migrate;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.keyspace.wire.Utf8;
 import java.util.Collection;

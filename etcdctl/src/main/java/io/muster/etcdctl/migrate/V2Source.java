@@ -1,6 +1,6 @@
 package io.muster.etcdctl.migrate;
 
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.CommandFailure;
 import io.muster.keyspace.Key;
 import java.time.InstantSource;
 

@@ -1,7 +1,7 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.grpc.Code;
 import io.muster.grpc.client.V3Channel;
 import java.util.Locale;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl.v3;
 
 import com.google.protobuf.ByteString;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.os.Reason;
 import io.muster.keyspace.wire.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

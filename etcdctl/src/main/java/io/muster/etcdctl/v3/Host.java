@@ -1,8 +1,8 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl.v3;
 
 import com.google.protobuf.ByteString;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
 import io.muster.etcdctl.v3.Printer.Format;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.line.Flag;
+import io.muster.common.flags.Flag;
 import java.util.List;
 
 /// The flags of `get`, `put` and `del`, on the command line and in a transaction.

@@ -1,13 +1,13 @@
 package io.muster.etcdctl.v3;
 
 import com.google.protobuf.ByteString;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.os.Reason;
 import io.muster.grpc.v3.DeleteRangeRequest;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;

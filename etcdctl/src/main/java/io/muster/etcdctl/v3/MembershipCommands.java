@@ -1,8 +1,8 @@
 package io.muster.etcdctl.v3;
 
 import com.google.protobuf.Message;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.etcdctl.v3.Printer.Format;
 import io.muster.grpc.v3.Member;
 import io.muster.grpc.v3.MemberAddRequest;

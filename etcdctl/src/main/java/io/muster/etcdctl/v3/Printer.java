@@ -2,8 +2,8 @@ package io.muster.etcdctl.v3;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.keyspace.wire.JsonWriter;

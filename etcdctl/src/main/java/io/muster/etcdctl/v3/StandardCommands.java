@@ -3,8 +3,8 @@ package io.muster.etcdctl.v3;
 import static io.muster.etcdctl.v3.V3Command.group;
 import static io.muster.etcdctl.v3.V3Command.leaf;
 
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Flag;
 import io.muster.etcdctl.v3.Printer.Format;
 import java.util.List;
 

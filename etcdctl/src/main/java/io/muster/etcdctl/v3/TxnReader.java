@@ -1,7 +1,7 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.line.Arguments.BadFlag;
+import io.muster.client.CommandFailure;
+import io.muster.common.flags.Arguments.BadFlag;
 import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.RequestOp;
 import io.muster.grpc.v3.TxnRequest;

@@ -1,7 +1,7 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
 import io.muster.grpc.v3.AuthDisableRequest;
 import io.muster.grpc.v3.AuthDisableResponse;
 import io.muster.grpc.v3.AuthEnableRequest;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl.v3;
 
 import com.google.protobuf.Message;
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Credentials;
-import io.muster.etcdctl.http.Deadline;
+import io.muster.client.CommandFailure;
+import io.muster.client.Credentials;
+import io.muster.common.net.Deadline;
 import io.muster.etcdctl.v3.V3Members.Link;
 import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.client.V3Channel.Reply;

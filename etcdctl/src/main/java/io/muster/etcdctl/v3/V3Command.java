@@ -1,8 +1,8 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Flag;
 import io.muster.etcdctl.v3.Printer.Format;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,8 +1,8 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.Endpoint;
-import io.muster.etcdctl.http.Deadline;
+import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
+import io.muster.common.net.Deadline;
 import io.muster.grpc.client.EtcdAccess;
 import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.client.V3Channel.Unreachable;

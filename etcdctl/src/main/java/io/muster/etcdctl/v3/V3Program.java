@@ -1,12 +1,12 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Arguments.BadFlag;
-import io.muster.etcdctl.line.Flag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Arguments.BadFlag;
+import io.muster.common.flags.Flag;
+import io.muster.common.flags.FlagScanner;
 import io.muster.etcdctl.v3.Printer.Format;
-import io.muster.flags.FlagScanner;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.cluster.ExitCode;
-import io.muster.etcdctl.line.Arguments;
-import io.muster.etcdctl.line.Arguments.BadFlag;
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.flags.Arguments;
+import io.muster.common.flags.Arguments.BadFlag;
 import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchResponse;

@@ -1,7 +1,7 @@
 package io.muster.etcdctl.v3;
 
-import io.muster.etcdctl.cluster.CommandFailure;
-import io.muster.etcdctl.http.Deadline;
+import io.muster.client.CommandFailure;
+import io.muster.common.net.Deadline;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchProgressRequest;
 import io.muster.grpc.v3.WatchRequest;

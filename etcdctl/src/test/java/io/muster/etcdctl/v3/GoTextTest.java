@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
-import io.muster.etcdctl.cluster.CommandFailure;
+import io.muster.client.CommandFailure;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

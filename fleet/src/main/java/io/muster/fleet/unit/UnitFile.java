@@ -1,6 +1,6 @@
 package io.muster.fleet.unit;
 
-import io.muster.keyspace.server.tls.Digests;
+import io.muster.common.tls.Digests;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,6 +1,6 @@
 package io.muster.fleetd.api;
 
-import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.common.tls.TlsFiles;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;

@@ -1,8 +1,8 @@
 package io.muster.fleetd.api;
 
-import io.muster.admission.Nesting;
+import io.muster.common.admission.Nesting;
+import io.muster.common.tls.UnusableTls;
 import io.muster.fleet.store.KeyspaceUnavailable;
-import io.muster.keyspace.server.tls.UnusableTls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.muster.fleetd.api;
 
-import io.muster.admission.Body;
-import io.muster.admission.Budget;
-import io.muster.admission.Nesting;
-import io.muster.admission.Reservation;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.Nesting;
+import io.muster.common.admission.Reservation;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package io.muster.fleetd.api;
 
-import io.muster.admission.Budget;
-import io.muster.admission.Reservation;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.Reservation;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import java.util.Optional;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;

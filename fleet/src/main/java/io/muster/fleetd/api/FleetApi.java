@@ -1,9 +1,9 @@
 package io.muster.fleetd.api;
 
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
-import io.muster.admission.RouteTable;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
+import io.muster.common.admission.RouteTable;
 import io.muster.fleet.plan.ScheduledUnit;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;

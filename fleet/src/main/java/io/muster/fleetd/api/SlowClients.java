@@ -1,7 +1,7 @@
 package io.muster.fleetd.api;
 
-import io.muster.admission.ProgressCheck;
-import io.muster.admission.ProgressCheck.Awaiting;
+import io.muster.common.admission.ProgressCheck;
+import io.muster.common.admission.ProgressCheck.Awaiting;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.muster.fleetd.machine;
 
-import io.muster.etcdctl.http.Deadline;
+import io.muster.common.net.Deadline;
 import io.muster.fleet.plan.Cluster;
 import io.muster.fleet.plan.EnginePlan;
 import io.muster.fleet.plan.EnginePlanner;

@@ -1,11 +1,11 @@
 package io.muster.fleetd.machine;
 
+import io.muster.common.os.Reason;
 import io.muster.fleet.plan.Requirements;
 import io.muster.fleet.unit.UnitBehavior;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleet.unit.UnitName;
 import io.muster.fleet.unit.UnitSummary;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

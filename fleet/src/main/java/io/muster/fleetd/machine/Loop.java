@@ -1,8 +1,8 @@
 package io.muster.fleetd.machine;
 
-import io.muster.etcdctl.http.Deadline;
+import io.muster.common.net.Deadline;
+import io.muster.common.os.Reason;
 import io.muster.fleet.store.KeyspaceUnavailable;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;

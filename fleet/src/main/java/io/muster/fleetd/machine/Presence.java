@@ -1,10 +1,10 @@
 package io.muster.fleetd.machine;
 
-import io.muster.etcdctl.http.Deadline;
+import io.muster.common.net.Deadline;
+import io.muster.common.os.Reason;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.muster.fleetd.store;
 
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.socket.HttpResponse;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.wire.EventJson;

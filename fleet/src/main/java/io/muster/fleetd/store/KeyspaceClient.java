@@ -1,10 +1,11 @@
 package io.muster.fleetd.store;
 
-import io.muster.etcdctl.cluster.ClusterUnavailable;
-import io.muster.etcdctl.cluster.Failover;
-import io.muster.etcdctl.cluster.HttpRequest;
-import io.muster.etcdctl.http.Deadline;
-import io.muster.etcdctl.http.HttpResponse;
+import io.muster.client.ClusterUnavailable;
+import io.muster.client.Failover;
+import io.muster.client.HttpRequest;
+import io.muster.client.socket.HttpResponse;
+import io.muster.common.net.Deadline;
+import io.muster.common.os.Reason;
 import io.muster.fleet.store.KeyspaceAnswer;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.SharedKeyspace;
@@ -15,7 +16,6 @@ import io.muster.keyspace.Node;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.process.Reason;
 import io.muster.keyspace.wire.V2Request;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,15 +1,16 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
+import io.muster.host.process.LogOutputs;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientSockets;
+import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
 import io.muster.keyspace.server.config.DataLocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.process.LogOutputs;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.member.cluster.BootstrapHttp;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

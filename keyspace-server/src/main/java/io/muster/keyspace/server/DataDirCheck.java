@@ -1,18 +1,18 @@
 package io.muster.keyspace.server;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
-import io.muster.keyspace.server.etcd.EtcdOrigin;
-import io.muster.keyspace.server.etcd.Takeover;
-import io.muster.keyspace.server.etcd.V04Takeover;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.MemberIdentity;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
-import io.muster.keyspace.server.raft.VersionGuard;
+import io.muster.member.VersionGuard;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.offline.etcd.Takeover;
+import io.muster.offline.etcd.V04Takeover;
+import io.muster.storage.DataDir;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

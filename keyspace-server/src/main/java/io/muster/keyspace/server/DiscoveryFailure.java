@@ -1,9 +1,9 @@
 package io.muster.keyspace.server;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
 import java.util.ArrayList;
 import java.util.List;
 

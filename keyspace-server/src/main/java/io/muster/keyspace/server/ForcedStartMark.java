@@ -1,7 +1,7 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.log.MemberDir;
-import io.muster.keyspace.server.process.Reason;
+import io.muster.common.os.Reason;
+import io.muster.storage.MemberDir;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,13 +1,13 @@
 package io.muster.keyspace.server;
 
+import io.muster.host.process.StartFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
-import io.muster.keyspace.server.bootstrap.RunningCluster;
-import io.muster.keyspace.server.log.MemberIdentity;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.RunningCluster;
+import io.muster.storage.MemberIdentity;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.muster.keyspace.server;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.MemberIds;
-import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.log.MemberIdentity;
-import io.muster.keyspace.server.log.PendingAddresses;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.member.cluster.MemberIds;
+import io.muster.member.cluster.Membership;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.PendingAddresses;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,17 +1,18 @@
 package io.muster.keyspace.server;
 
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
-import io.muster.keyspace.server.etcd.EtcdOrigin;
-import io.muster.keyspace.server.etcd.Takeover;
-import io.muster.keyspace.server.etcd.V04Takeover;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
-import io.muster.keyspace.server.raft.Machine;
-import io.muster.keyspace.server.raft.WrittenState;
+import io.muster.member.Machine;
+import io.muster.member.WrittenState;
+import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.offline.etcd.Takeover;
+import io.muster.offline.etcd.V04Takeover;
+import io.muster.storage.DataDir;
+import io.muster.storage.UnusableDataDir;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

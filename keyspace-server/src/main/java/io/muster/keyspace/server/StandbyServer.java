@@ -1,13 +1,14 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.bootstrap.Membership;
+import io.muster.common.os.Reason;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ClusterFile;
-import io.muster.keyspace.server.raft.Machine;
 import io.muster.keyspace.server.v04.MachineStart;
+import io.muster.member.Machine;
+import io.muster.member.cluster.Membership;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;

@@ -1,12 +1,12 @@
 package io.muster.keyspace.server;
 
-import io.muster.keyspace.server.api.ClientSettings;
+import io.muster.api.keys.ClientSettings;
+import io.muster.host.process.ProductVersion;
+import io.muster.http.server.AllowedHosts;
+import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.log.MemberDir;
-import io.muster.keyspace.server.process.ProductVersion;
-import io.muster.keyspace.server.web.AllowedHosts;
+import io.muster.storage.MemberDir;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

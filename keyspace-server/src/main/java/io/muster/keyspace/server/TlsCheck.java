@@ -1,16 +1,16 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.RevocationList;
+import io.muster.http.tls.SelfSigned;
+import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.log.Directories;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.RevocationList;
-import io.muster.keyspace.server.tls.SelfSigned;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsSettings;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.storage.Directories;
+import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;

@@ -1,14 +1,14 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.tls.TlsFiles;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.ServerTls.ClientAuthentication;
+import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
-import io.muster.keyspace.server.config.ServerUrl;
 import io.muster.keyspace.server.config.TlsConfig;
-import io.muster.keyspace.server.etcd.EtcdOrigin;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.tls.ServerTls.ClientAuthentication;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsSettings;
+import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.storage.UnusableDataDir;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

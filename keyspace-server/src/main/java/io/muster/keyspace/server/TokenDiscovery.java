@@ -1,15 +1,15 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.tls.UnusableTls;
+import io.muster.host.process.StartFailure;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryEtcd;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
 import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.bootstrap.TokenJoin;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.tls.UnusableTls;
+import io.muster.member.cluster.InitialCluster;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,14 +1,14 @@
 package io.muster.keyspace.server;
 
+import io.muster.api.Dialect;
+import io.muster.api.v3.call.V3Policy;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.etcd.EtcdOrigin;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.raft.MemberView;
-import io.muster.keyspace.server.raft.V3Log;
-import io.muster.keyspace.server.v3.call.V3Policy;
 import io.muster.keyspace.store.Survey;
+import io.muster.member.MemberView;
+import io.muster.member.v3.V3Log;
+import io.muster.offline.etcd.EtcdOrigin;
+import io.muster.storage.UnusableDataDir;
 import java.util.Optional;
 import java.util.function.Consumer;
 

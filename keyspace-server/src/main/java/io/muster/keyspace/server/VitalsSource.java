@@ -1,14 +1,14 @@
 package io.muster.keyspace.server;
 
+import io.muster.api.v3.call.V3Policy;
+import io.muster.host.process.OffsetClock;
+import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.peer.Vitals;
-import io.muster.keyspace.server.process.OffsetClock;
-import io.muster.keyspace.server.raft.Member;
-import io.muster.keyspace.server.raft.MemberView;
-import io.muster.keyspace.server.v3.call.V3Policy;
+import io.muster.member.Member;
+import io.muster.member.MemberView;
+import io.muster.member.peer.Vitals;
 import io.muster.mvcc.MvccState;
 import java.io.File;
 import java.nio.file.Path;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.testing.Eventually;
+import io.muster.testing.OldData;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

@@ -1,18 +1,18 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.Servers.Place;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.log.MemberIdentity;
-import io.muster.keyspace.server.log.UnusableDataDir;
-import io.muster.keyspace.server.offline.Backup;
-import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.offline.Backup;
+import io.muster.offline.NewCluster;
+import io.muster.storage.DataDir;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.UnusableDataDir;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.consensus.MemberRole;
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.raft.engine.MemberRole;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;

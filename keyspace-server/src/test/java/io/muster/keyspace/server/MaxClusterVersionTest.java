@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.StartFailure;
+import io.muster.storage.DataDir;
 import io.muster.testing.Eventually;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.Servers.Place;
-import io.muster.keyspace.server.process.StartFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -3,10 +3,10 @@ package io.muster.keyspace.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.muster.keyspace.server.bootstrap.InitialCluster;
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.log.MemberIdentity;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.MemberIdentity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.wire.MembersJson;
 import io.muster.testing.Ports;
 import java.io.IOException;

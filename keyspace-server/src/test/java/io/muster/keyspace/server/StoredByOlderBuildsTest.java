@@ -1,14 +1,15 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.ClusterRecord;
-import io.muster.keyspace.server.log.DataDir;
-import io.muster.keyspace.server.offline.NewCluster;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.offline.NewCluster;
+import io.muster.storage.DataDir;
 import io.muster.testing.Eventually;
+import io.muster.testing.OldData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,11 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.Servers.Place;
+import io.muster.testing.OldData;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;

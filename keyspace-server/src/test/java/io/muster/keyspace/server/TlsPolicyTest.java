@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
+import io.muster.http.tls.ServerTls.ClientAuthentication;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.fixture.TestAuthority.Identity;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.etcd.Takeover;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ServerTls.ClientAuthentication;
+import io.muster.offline.etcd.Takeover;
+import io.muster.testing.OldData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

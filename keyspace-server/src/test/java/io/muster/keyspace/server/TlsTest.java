@@ -1,14 +1,14 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.tls.TlsFiles;
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.server.Servers.Place;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.TlsFiles;
 import io.muster.testing.Eventually;
 import java.io.BufferedReader;
 import java.io.IOException;

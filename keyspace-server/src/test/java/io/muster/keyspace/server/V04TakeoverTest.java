@@ -1,21 +1,21 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.Servers.Place;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.etcd.V04Files;
-import io.muster.keyspace.server.offline.Backup;
-import io.muster.keyspace.server.offline.NewCluster;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotFile;
+import io.muster.offline.Backup;
+import io.muster.offline.NewCluster;
+import io.muster.offline.etcd.V04Files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.server.Servers.Place;
-import io.muster.keyspace.server.etcd.KilledCluster;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.disk.RocksDirectory;
 import io.muster.mvcc.lease.Leases;
+import io.muster.offline.etcd.KilledCluster;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.muster.keyspace.server;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -1,11 +1,11 @@
 package io.muster.agent.datasource;
 
-import io.muster.keyspace.server.webclient.Authority;
-import io.muster.keyspace.server.webclient.ProxyRules;
-import io.muster.keyspace.server.webclient.RequestFailure;
-import io.muster.keyspace.server.webclient.WebClient;
-import io.muster.keyspace.server.webclient.WebRequest;
-import io.muster.keyspace.server.webclient.WebResponse;
+import io.muster.http.client.Authority;
+import io.muster.http.client.ProxyRules;
+import io.muster.http.client.RequestFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.client.WebRequest;
+import io.muster.http.client.WebResponse;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

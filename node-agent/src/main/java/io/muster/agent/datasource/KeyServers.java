@@ -2,7 +2,7 @@ package io.muster.agent.datasource;
 
 import io.muster.cloudconfig.KeySource;
 import io.muster.cloudconfig.report.Quoted;
-import io.muster.keyspace.server.webclient.ProxyRules;
+import io.muster.http.client.ProxyRules;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.agent.datasource.Metadata.NetworkConfig;
 import io.muster.cloudconfig.document.Addresses;
-import io.muster.keyspace.server.webclient.ProxyRules;
+import io.muster.http.client.ProxyRules;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

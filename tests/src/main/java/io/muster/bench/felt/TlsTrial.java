@@ -6,7 +6,7 @@ import io.muster.bench.StaticCluster;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
 import io.muster.bench.table.Trial;
-import io.muster.keyspace.server.crypto.NativeProvider;
+import io.muster.http.crypto.NativeProvider;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

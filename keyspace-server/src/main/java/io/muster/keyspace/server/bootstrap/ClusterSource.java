@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.member.cluster.InitialCluster;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.http.client.RequestFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.client.WebRequest;
+import io.muster.http.client.WebResponse;
 import io.muster.keyspace.Event;
-import io.muster.keyspace.server.webclient.RequestFailure;
-import io.muster.keyspace.server.webclient.WebClient;
-import io.muster.keyspace.server.webclient.WebRequest;
-import io.muster.keyspace.server.webclient.WebResponse;
 import io.muster.keyspace.wire.EventJson;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.Reply;

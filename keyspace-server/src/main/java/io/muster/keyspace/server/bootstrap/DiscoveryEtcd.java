@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.bootstrap;
 
-import io.muster.keyspace.server.tls.TlsFiles;
+import io.muster.common.tls.TlsFiles;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;

@@ -1,10 +1,11 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.Node;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
 import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.InitialCluster;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class DiscoveryJoin {
 
     /// Joins a cluster.
     ///
-    /// @param http see [BootstrapHttp]
+    /// @param http see `BootstrapHttp`
     /// @param notice gets each step as one line for the user
     /// @param url the discovery URL exactly as the user gave it; members with a different text of the URL do
     ///     not find each other

@@ -1,7 +1,7 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.http.client.Authority;
 import io.muster.keyspace.Key;
-import io.muster.keyspace.server.webclient.Authority;
 import java.net.URI;
 import java.net.URISyntaxException;
 

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.member.cluster.InitialCluster;
+
 /// The result of asking a discovery service for a cluster.
 public sealed interface JoinResult {
     /// All founders are known, and this member is one of them.

@@ -59,7 +59,7 @@ record RegisteredPeers(Key directory, int size, List<Node> registrations, long i
                 newcomer.modifiedIndex());
     }
 
-    /// The founders' registrations as the text form of an [InitialCluster].
+    /// The founders' registrations as the text form of an `InitialCluster`.
     String text() {
         return String.join(
                 ",",

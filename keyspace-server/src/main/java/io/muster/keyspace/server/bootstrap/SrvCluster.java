@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.common.net.SrvRecords;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.PeerUrl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

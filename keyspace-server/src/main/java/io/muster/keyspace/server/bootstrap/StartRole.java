@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.bootstrap;
 
+import io.muster.member.cluster.Membership;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,12 +1,13 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.api.Dialect;
+import io.muster.common.os.Reason;
+import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
-import io.muster.keyspace.server.bootstrap.PeerUrl;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.v04.MachineConfig;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.MachineConfig;
+import io.muster.member.cluster.PeerUrl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

@@ -1,8 +1,9 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.web.AllowedHosts;
-import io.muster.keyspace.server.web.ClientLimits;
+import io.muster.api.keys.ClientSettings;
+import io.muster.http.server.AllowedHosts;
+import io.muster.http.server.ClientLimits;
+import io.muster.http.server.ServerUrl;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;

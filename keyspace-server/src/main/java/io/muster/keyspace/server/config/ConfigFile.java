@@ -2,9 +2,9 @@ package io.muster.keyspace.server.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import io.muster.flags.Booleans;
+import io.muster.common.flags.Booleans;
+import io.muster.common.os.Reason;
 import io.muster.keyspace.server.config.Flag.Kind;
-import io.muster.keyspace.server.process.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;

@@ -1,14 +1,15 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.api.Dialect;
+import io.muster.api.Dialect;
+import io.muster.api.keys.ClientSettings;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.log.DataSettings;
-import io.muster.keyspace.server.log.Retention;
-import io.muster.keyspace.server.process.StartFailure;
 import io.muster.keyspace.server.proxy.ProxySettings;
-import io.muster.keyspace.server.raft.RaftSettings;
-import io.muster.keyspace.server.v3.call.V3Settings;
+import io.muster.member.RaftSettings;
+import io.muster.member.v3.V3Settings;
+import io.muster.storage.DataSettings;
+import io.muster.storage.Retention;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.api.Dialect;
+import io.muster.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
 import io.muster.keyspace.server.config.Flag.Use;
 import java.util.List;

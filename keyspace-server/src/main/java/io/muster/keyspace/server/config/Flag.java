@@ -1,7 +1,8 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.flags.Booleans;
-import io.muster.flags.Durations;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.Durations;
+import io.muster.http.server.ServerUrl;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.flags.Booleans;
-import io.muster.flags.FlagScanner;
-import io.muster.keyspace.server.api.Dialect;
+import io.muster.api.Dialect;
+import io.muster.common.flags.Booleans;
+import io.muster.common.flags.FlagScanner;
 import io.muster.keyspace.server.config.Flag.Kind;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.process.ProductVersion;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.api.Dialect;
+import io.muster.host.process.ProductVersion;
+import io.muster.host.process.StartFailure;
 import java.util.List;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.bootstrap.PeerUrl;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsSettings;
+import io.muster.common.tls.TlsFiles;
+import io.muster.http.tls.TlsSettings;
+import io.muster.member.cluster.PeerUrl;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.process.LogLevel;
-import io.muster.keyspace.server.process.PackageLevels;
+import io.muster.api.Dialect;
+import io.muster.host.process.LogLevel;
+import io.muster.host.process.PackageLevels;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

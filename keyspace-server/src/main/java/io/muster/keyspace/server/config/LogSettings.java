@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.process.PackageLevels;
+import io.muster.host.process.PackageLevels;
 import java.util.List;
 
 /// The settings of the log, and its first lines.

@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.flags.Durations;
+import io.muster.api.Dialect;
+import io.muster.common.flags.Durations;
 import io.muster.keyspace.membership.ClusterRecord;
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.raft.CheckSettings;
-import io.muster.keyspace.server.raft.RaftSettings;
+import io.muster.member.RaftSettings;
+import io.muster.member.health.CheckSettings;
 import java.time.Duration;
 import java.util.function.Consumer;
 

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.api.Dialect;
+import io.muster.api.Dialect;
+import io.muster.http.server.ServerUrl;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;

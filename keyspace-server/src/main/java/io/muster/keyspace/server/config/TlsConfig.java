@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.tls.TlsSettings;
+import io.muster.http.tls.TlsSettings;
 import java.util.Optional;
 
 /// All TLS settings of a server.

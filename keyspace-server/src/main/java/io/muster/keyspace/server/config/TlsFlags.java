@@ -1,11 +1,12 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.common.tls.TlsFiles;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.RevocationList;
+import io.muster.http.tls.TlsProtocols;
+import io.muster.http.tls.TlsRules;
+import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.server.config.Flag.Kind;
-import io.muster.keyspace.server.tls.RevocationList;
-import io.muster.keyspace.server.tls.TlsFiles;
-import io.muster.keyspace.server.tls.TlsProtocols;
-import io.muster.keyspace.server.tls.TlsRules;
-import io.muster.keyspace.server.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.keyspace.server.tls.TlsProtocols;
+import io.muster.http.tls.TlsProtocols;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

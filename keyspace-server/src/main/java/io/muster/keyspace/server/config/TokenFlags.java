@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.flags.Durations;
+import io.muster.common.flags.Durations;
+import io.muster.common.tls.TlsFiles;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryEtcd;
-import io.muster.keyspace.server.tls.TlsFiles;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

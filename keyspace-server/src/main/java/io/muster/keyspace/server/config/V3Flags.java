@@ -1,12 +1,12 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.flags.Durations;
+import io.muster.api.Dialect;
+import io.muster.api.v3.auth.TokenOptions;
+import io.muster.common.flags.Durations;
 import io.muster.keyspace.membership.ClusterMembers;
-import io.muster.keyspace.server.api.Dialect;
 import io.muster.keyspace.server.config.Flag.Kind;
 import io.muster.keyspace.server.config.Flag.Use;
-import io.muster.keyspace.server.v3.auth.TokenOptions;
-import io.muster.keyspace.server.v3.call.V3Settings;
+import io.muster.member.v3.V3Settings;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;

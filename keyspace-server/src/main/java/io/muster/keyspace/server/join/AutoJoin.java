@@ -1,17 +1,17 @@
 package io.muster.keyspace.server.join;
 
+import io.muster.host.process.StartFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
-import io.muster.keyspace.server.bootstrap.JoinProtocol.Candidate;
-import io.muster.keyspace.server.bootstrap.PeerProbe;
-import io.muster.keyspace.server.bootstrap.RunningCluster;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.config.ServerUrl;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.JoinProtocol.Candidate;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.RunningCluster;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;

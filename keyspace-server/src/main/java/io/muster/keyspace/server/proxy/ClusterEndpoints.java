@@ -1,11 +1,11 @@
 package io.muster.keyspace.server.proxy;
 
+import io.muster.common.os.Reason;
+import io.muster.http.client.WebClient;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
-import io.muster.keyspace.server.bootstrap.RunningCluster;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.RunningCluster;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

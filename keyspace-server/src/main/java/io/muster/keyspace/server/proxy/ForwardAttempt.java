@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.proxy;
 
-import io.muster.keyspace.server.webclient.Authority;
+import io.muster.http.client.Authority;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;

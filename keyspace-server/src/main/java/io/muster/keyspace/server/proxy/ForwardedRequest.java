@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.proxy;
 
-import io.muster.keyspace.server.process.Reason;
+import io.muster.common.os.Reason;
+import io.muster.http.server.ClientDisconnect;
+import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.server.proxy.ProxyMeters.Dropped;
-import io.muster.keyspace.server.web.ClientDisconnect;
-import io.muster.keyspace.server.web.RequestTarget;
 import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;

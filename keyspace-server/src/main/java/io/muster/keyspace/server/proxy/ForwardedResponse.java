@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.proxy;
 
-import io.muster.keyspace.server.web.LineWriter;
+import io.muster.http.server.LineWriter;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicReference;
 import org.eclipse.jetty.http.HttpHeader;

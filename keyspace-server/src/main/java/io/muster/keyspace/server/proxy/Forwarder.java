@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.proxy;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.keyspace.server.process.Reason;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.webclient.BareClient;
+import io.muster.common.os.Reason;
+import io.muster.http.client.BareClient;
+import io.muster.http.tls.ClientTls;
 import java.util.UUID;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.server.Request;

@@ -1,7 +1,7 @@
 package io.muster.keyspace.server.proxy;
 
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.web.RequestTarget;
+import io.muster.api.Dialect;
+import io.muster.http.server.RequestTarget;
 import java.util.Arrays;
 
 /// The recognition of requests that wait for a single event.

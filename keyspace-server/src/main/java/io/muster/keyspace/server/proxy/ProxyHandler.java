@@ -1,16 +1,16 @@
 package io.muster.keyspace.server.proxy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.console.V3ConsoleRoutes;
-import io.muster.keyspace.server.v3.gateway.GatewayPaths;
-import io.muster.keyspace.server.web.EntryHandler;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.PortUsage;
-import io.muster.keyspace.server.web.Redirect;
-import io.muster.keyspace.server.web.Rejection;
-import io.muster.keyspace.server.web.RequestPath;
-import io.muster.keyspace.server.web.Routes;
+import io.muster.api.console.V3ConsoleRoutes;
+import io.muster.api.keys.ClientSettings;
+import io.muster.api.v3.gateway.GatewayPaths;
+import io.muster.http.server.EntryHandler;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.PortUsage;
+import io.muster.http.server.Redirect;
+import io.muster.http.server.Rejection;
+import io.muster.http.server.RequestPath;
+import io.muster.http.server.Routes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;

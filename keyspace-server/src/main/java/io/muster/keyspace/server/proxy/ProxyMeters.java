@@ -2,7 +2,7 @@ package io.muster.keyspace.server.proxy;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.keyspace.server.process.DurationHistogram;
+import io.muster.host.process.DurationHistogram;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;

@@ -7,17 +7,17 @@ import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
-import io.muster.keyspace.server.api.ClientSettings;
-import io.muster.keyspace.server.process.ProcessMeters;
-import io.muster.keyspace.server.tls.ClientTls;
-import io.muster.keyspace.server.v3.port.GrpcRejection;
-import io.muster.keyspace.server.web.Gatekeeper;
-import io.muster.keyspace.server.web.HttpServerSetup;
-import io.muster.keyspace.server.web.PortUsage;
-import io.muster.keyspace.server.web.Routes;
+import io.muster.api.keys.ClientSettings;
+import io.muster.api.v3.port.GrpcRejection;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
+import io.muster.host.process.ProcessMeters;
+import io.muster.http.server.Gatekeeper;
+import io.muster.http.server.HttpServerSetup;
+import io.muster.http.server.PortUsage;
+import io.muster.http.server.Routes;
+import io.muster.http.tls.ClientTls;
 import java.util.List;
 
 /// The client port of a proxy, on any number of addresses.

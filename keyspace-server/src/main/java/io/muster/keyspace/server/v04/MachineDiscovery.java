@@ -1,10 +1,10 @@
 package io.muster.keyspace.server.v04;
 
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryAnswer;
 import io.muster.keyspace.server.bootstrap.DiscoveryClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
 import io.muster.keyspace.server.bootstrap.Sleeper;
-import io.muster.keyspace.server.webclient.WebClient;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.v04;
 
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,16 +1,16 @@
 package io.muster.keyspace.server.v04;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.muster.admission.Audience;
-import io.muster.admission.Body;
-import io.muster.admission.Route;
+import io.muster.api.v2.Authenticator;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.common.admission.Route;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.RouteHandler;
+import io.muster.http.server.Routes;
 import io.muster.keyspace.access.Access;
-import io.muster.keyspace.server.api.Authenticator;
-import io.muster.keyspace.server.peer.ClusterView;
-import io.muster.keyspace.server.peer.PeerApi;
-import io.muster.keyspace.server.web.Exchange;
-import io.muster.keyspace.server.web.RouteHandler;
-import io.muster.keyspace.server.web.Routes;
+import io.muster.member.peer.ClusterView;
+import io.muster.member.peer.PeerApi;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

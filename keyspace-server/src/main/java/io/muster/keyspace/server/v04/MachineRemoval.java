@@ -1,13 +1,14 @@
 package io.muster.keyspace.server.v04;
 
+import io.muster.api.v2.V3Roots;
+import io.muster.consensus.MemberRole;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.api.V3Roots;
-import io.muster.keyspace.server.raft.Member;
-import io.muster.keyspace.server.raft.engine.MemberRole;
+import io.muster.member.Member;
+import io.muster.member.cluster.MachineConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

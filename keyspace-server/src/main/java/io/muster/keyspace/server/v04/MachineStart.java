@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.v04;
 
+import io.muster.host.process.StartFailure;
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
@@ -7,13 +9,12 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.bootstrap.BootstrapHttp;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.InitialCluster;
-import io.muster.keyspace.server.bootstrap.Membership;
 import io.muster.keyspace.server.bootstrap.StartRole;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.MachineConfig;
+import io.muster.member.cluster.Membership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

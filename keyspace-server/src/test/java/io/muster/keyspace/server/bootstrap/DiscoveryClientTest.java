@@ -6,7 +6,8 @@ import static io.muster.keyspace.server.bootstrap.ScriptedService.text;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.http.client.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

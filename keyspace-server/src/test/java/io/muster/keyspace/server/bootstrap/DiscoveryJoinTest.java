@@ -15,10 +15,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
 import io.muster.keyspace.server.bootstrap.JoinResult.Reason;
 import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
-import io.muster.keyspace.server.webclient.WebClient;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.MemberIds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

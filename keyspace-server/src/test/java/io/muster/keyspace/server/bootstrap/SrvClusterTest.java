@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.DnsResponder;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.MemberIds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;

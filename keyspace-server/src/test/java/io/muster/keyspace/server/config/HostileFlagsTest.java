@@ -3,8 +3,8 @@ package io.muster.keyspace.server.config;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.fixture.Mutator;
-import io.muster.keyspace.server.process.StartFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

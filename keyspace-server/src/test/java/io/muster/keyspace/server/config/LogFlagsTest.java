@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.process.LogLevel;
-import io.muster.keyspace.server.process.LogOutputs;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.host.process.LogLevel;
+import io.muster.host.process.LogOutputs;
+import io.muster.host.process.StartFailure;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.api.Dialect;
+import io.muster.api.Dialect;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.process.StartFailure;
-import io.muster.keyspace.server.raft.CheckSettings;
+import io.muster.member.health.CheckSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;

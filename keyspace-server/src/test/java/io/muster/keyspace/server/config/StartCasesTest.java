@@ -2,8 +2,8 @@ package io.muster.keyspace.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.process.StartFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

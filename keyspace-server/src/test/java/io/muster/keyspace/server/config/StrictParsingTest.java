@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.api.Dialect;
-import io.muster.keyspace.server.process.StartFailure;
+import io.muster.api.Dialect;
+import io.muster.host.process.StartFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

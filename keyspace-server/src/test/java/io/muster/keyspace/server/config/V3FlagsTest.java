@@ -2,7 +2,7 @@ package io.muster.keyspace.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.keyspace.server.v3.call.V3Settings;
+import io.muster.member.v3.V3Settings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,17 +1,17 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.consensus.Operation;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.log.LogRecord;
-import io.muster.keyspace.server.raft.EntryProbe;
-import io.muster.keyspace.server.raft.engine.Operation;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
+import io.muster.member.EntryProbe;
+import io.muster.storage.LogRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.api.v3.call.V3Context;
 import io.muster.grpc.v3.RangeResponse;
-import io.muster.keyspace.server.raft.EntryProbe;
-import io.muster.keyspace.server.v3.call.V3Context;
 import io.muster.keyspace.wire.V3Header;
+import io.muster.member.EntryProbe;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;

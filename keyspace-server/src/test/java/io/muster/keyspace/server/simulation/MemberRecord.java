@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.simulation;
 
-import io.muster.keyspace.server.log.LogRecord;
-import io.muster.keyspace.server.raft.engine.LogProbe;
-import io.muster.keyspace.server.raft.engine.Promise;
+import io.muster.consensus.LogProbe;
+import io.muster.consensus.Promise;
+import io.muster.storage.LogRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -17,9 +17,9 @@ import java.util.function.Consumer;
 
 /// A change of one compiled method, which takes a guard away.
 ///
-/// @param type the name of the class; the factories also take one below `io.muster.keyspace`
+/// @param type the name of the class; the factories also take one below `io.muster`
 record Mutation(String type, String method, MethodTransform change) {
-    private static final String ROOT = "io.muster.keyspace.";
+    private static final String ROOT = "io.muster.";
 
     boolean changes(MethodModel candidate) {
         return candidate.methodName().equalsString(method);

@@ -4,7 +4,7 @@ import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
-import io.muster.keyspace.server.raft.MemberProbe;
+import io.muster.member.MemberProbe;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

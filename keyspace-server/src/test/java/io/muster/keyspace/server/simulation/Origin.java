@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
-import io.muster.keyspace.server.log.Snapshot;
+import io.muster.storage.Snapshot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HexFormat;

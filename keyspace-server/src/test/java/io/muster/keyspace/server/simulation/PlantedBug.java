@@ -15,23 +15,23 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "forgotten-vote",
                     "A member does not save its vote.",
-                    Mutation.returns("server.raft.engine.EngineStore", "persistAndFlushTerm", 0)),
+                    Mutation.returns("consensus.EngineStore", "persistAndFlushTerm", 0)),
             bug(
                     "no-force",
                     "Entries are acknowledged before they are durable.",
-                    Mutation.returns("server.log.MeteredDisk$MeteredFile", "force", 0)),
+                    Mutation.returns("storage.MeteredDisk$MeteredFile", "force", 0)),
             bug(
                     "ignored-fault",
                     "After a failed force, the member goes on.",
-                    Mutation.returns("server.raft.engine.MicroRaftEngine", "halt", 0)),
+                    Mutation.returns("consensus.MicroRaftEngine", "halt", 0)),
             bug(
                     "trusted-cache",
                     "After a failed force, the next process takes the cache for the disk.",
-                    Mutation.returns("server.log.LogReader", "makeDurable", 0)),
+                    Mutation.returns("storage.LogReader", "makeDurable", 0)),
             bug(
                     "empty-voter",
                     "A member that lost its disk votes.",
-                    Mutation.body("server.raft.engine.EmptyLog", "hear", code -> code.aload(2)
+                    Mutation.body("consensus.EmptyLog", "hear", code -> code.aload(2)
                             .aload(1)
                             .invokeinterface(
                                     ClassDesc.of("java.util.function.Consumer"),
@@ -41,70 +41,69 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "trusted-leader",
                     "A member that lost its disk acknowledges entries of a leader that was replaced.",
-                    Mutation.body("server.raft.engine.EmptyLog", "limited", code -> code.aload(1)
+                    Mutation.body("consensus.EmptyLog", "limited", code -> code.aload(1)
                             .areturn())),
             bug(
                     "trusted-pair",
                     "An emptied member of two counts at once, although a third member has joined.",
-                    Mutation.returns("server.raft.engine.EngineNode", "hasThirdMember", 0)),
+                    Mutation.returns("consensus.EngineNode", "hasThirdMember", 0)),
             bug(
                     "forgotten-election",
                     "A restarted member without a log does not know whom it elected before its last vote.",
-                    Mutation.returns("server.raft.engine.EmptyLog", "recall", 0)),
+                    Mutation.returns("consensus.EmptyLog", "recall", 0)),
             bug(
                     "forgotten-lack",
                     "A member that was stopped before it had the whole log votes.",
-                    Mutation.returns("server.log.Storage", "setLacking", 0)),
+                    Mutation.returns("storage.Storage", "setLacking", 0)),
             bug(
                     "half-is-enough",
                     "Half of an even group decides.",
-                    Mutation.body("server.raft.engine.AbsentVoter", "with", code -> code.aload(0)
+                    Mutation.body("consensus.AbsentVoter", "with", code -> code.aload(0)
                             .areturn())),
             bug(
                     "mixed-snapshots",
                     "Parts of two leaders' snapshots are mixed.",
-                    Mutation.returns("server.raft.engine.IncomingSnapshot", "isSame", 1),
-                    Mutation.returns("server.raft.engine.IncomingSnapshot", "matches", 1)),
+                    Mutation.returns("consensus.IncomingSnapshot", "isSame", 1),
+                    Mutation.returns("consensus.IncomingSnapshot", "matches", 1)),
             bug(
                     "stale-acknowledgements",
                     "Acknowledgements of earlier terms count.",
-                    Mutation.returns("server.raft.engine.MessageFilter", "isStale", 0)),
+                    Mutation.returns("consensus.MessageFilter", "isStale", 0)),
             bug(
                     "shared-round",
                     "Reads join a round whose heartbeats are answered already.",
-                    Mutation.fieldIsZero("server.raft.engine.ReadIndexRounds", "startRound", "underWay")),
+                    Mutation.fieldIsZero("consensus.ReadIndexRounds", "startRound", "underWay")),
             bug(
                     "kept-promotion",
                     "A learner whose promotion was taken back wants to lead.",
-                    Mutation.returns("server.raft.engine.SnapshotReceiver", "dropUncommitted", 0),
-                    Mutation.returns("server.raft.engine.SnapshotReceiver", "dropContradicted", 0),
-                    Mutation.returns("server.raft.engine.EngineNode", "isVoter", 1)),
+                    Mutation.returns("consensus.SnapshotReceiver", "dropUncommitted", 0),
+                    Mutation.returns("consensus.SnapshotReceiver", "dropContradicted", 0),
+                    Mutation.returns("consensus.EngineNode", "isVoter", 1)),
             bug(
                     "early-promotion",
                     "A new member becomes a voter before it takes part in elections.",
-                    Mutation.returns("server.raft.engine.MicroRaftEngine", "counts", 1)),
+                    Mutation.returns("consensus.MicroRaftEngine", "counts", 1)),
             bug(
                     "lost-heir",
                     "A leader hands over to a member that is being removed.",
-                    Mutation.returns("server.raft.engine.EngineNode", "isHandingOver", 0)),
+                    Mutation.returns("consensus.EngineNode", "isHandingOver", 0)),
             bug(
                     "repeated-write",
                     "A write without a known outcome is sent again.",
-                    Mutation.anyInstance(
-                            "server.raft.engine.MicroRaftEngine", "lambda$replicate$0", "NotLeaderException")),
+                    Mutation.anyInstance("consensus.MicroRaftEngine", "lambda$replicate$0", "NotLeaderException")),
             bug(
                     "numbers-from-zero",
                     "Responses to a dead process count for the next one.",
-                    Mutation.callIsZero("server.raft.ReadQueue", "<init>", "random"),
-                    Mutation.callIsZero("server.raft.WriteQueue", "<init>", "random")),
+                    Mutation.callIsZero("member.queue.ReadQueue", "<init>", "random"),
+                    Mutation.callIsZero("member.queue.WriteQueue", "<init>", "random")),
             bug(
                     "eternal-keys",
                     "After a wrong clock, keys outlive their time.",
-                    Mutation.returns("server.raft.ClockSetter", "tick", 0)),
+                    Mutation.returns("member.ClockSetter", "tick", 0)),
             bug(
                     "lost-expirations",
                     "A restored keyspace expires no keys.",
-                    Mutation.body("store.ExpiryQueue", "of", code -> code.new_(
+                    Mutation.body("keyspace.store.ExpiryQueue", "of", code -> code.new_(
                                     ClassDesc.of("io.muster.keyspace.store.ExpiryQueue"))
                             .dup()
                             .invokespecial(
@@ -115,48 +114,48 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "stuck-pre-vote",
                     "A follower never calls an election again.",
-                    Mutation.returns("server.raft.engine.LostLeader", "tick", 0)),
+                    Mutation.returns("consensus.LostLeader", "tick", 0)),
             bug(
                     "ignored-term",
                     "A member does not learn from refused pre-votes that its term is old.",
-                    Mutation.returns("server.raft.engine.MessageFilter", "learnTerm", 0)),
+                    Mutation.returns("consensus.MessageFilter", "learnTerm", 0)),
             bug(
                     "endless-election",
                     "A candidate without a majority calls the next election at once.",
-                    Mutation.returns("server.raft.engine.EngineNode", "endsElection", 0)),
+                    Mutation.returns("consensus.EngineNode", "endsElection", 0)),
             bug(
                     "hidden-snapshot",
                     "A follower refuses entries right after its snapshot.",
-                    Mutation.returns("server.raft.engine.SnapshotBoundary", "beginsAtHiddenSnapshot", 0)),
+                    Mutation.returns("consensus.SnapshotBoundary", "beginsAtHiddenSnapshot", 0)),
             bug(
                     "trusted-follower",
                     "A leader never sends again what a member had acknowledged and lost.",
-                    Mutation.returns("server.raft.engine.ForgottenEntries", "lookAt", 0)),
+                    Mutation.returns("consensus.ForgottenEntries", "lookAt", 0)),
             bug(
                     "blind-watch",
                     "A watch does not look into the history.",
-                    Mutation.returns("store.EventHistory", "scan", 0)),
+                    Mutation.returns("keyspace.store.EventHistory", "scan", 0)),
             bug(
                     "early-reads",
                     "Linearizable reads are answered before the entries that they need are applied.",
-                    Mutation.parameterIsZero("server.raft.ReadQueue", "indexIs", 3)),
+                    Mutation.parameterIsZero("member.queue.ReadQueue", "indexIs", 3)),
             bug(
                     "unchecked-snapshot",
                     "What a disk has spoiled of a snapshot is sent to other members.",
-                    Mutation.returns("server.log.BlockChecksums", "firstDifference", -1)),
+                    Mutation.returns("storage.BlockChecksums", "firstDifference", -1)),
             bug(
                     "eager-watch",
                     "A watch that waits for a later index is told of old events.",
-                    Mutation.returns("store.LiveWatch", "wants", 1)),
+                    Mutation.returns("keyspace.store.LiveWatch", "wants", 1)),
             bug(
                     "mixed-histories",
                     "Members of different histories replicate to each other.",
-                    Mutation.returns("server.raft.HistoryClaim", "sharesHistoryWith", 1)),
+                    Mutation.returns("member.HistoryClaim", "sharesHistoryWith", 1)),
             bug(
                     "obeyed-contradiction",
                     "A committed entry is replaced without a word.",
-                    Mutation.returns("server.raft.engine.CommittedEntries", "compare", 0),
-                    Mutation.returns("server.raft.engine.EngineStore", "persistAndFlushTerm", 0)));
+                    Mutation.returns("consensus.CommittedEntries", "compare", 0),
+                    Mutation.returns("consensus.EngineStore", "persistAndFlushTerm", 0)));
 
     static final List<PlantedBug> ALL =
             Stream.concat(CORE.stream(), PlantedV3Bugs.all().stream()).toList();

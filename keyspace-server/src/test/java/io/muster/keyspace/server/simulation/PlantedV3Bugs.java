@@ -8,7 +8,7 @@ import java.util.List;
 
 /// The planted bugs of the v3 API.
 final class PlantedV3Bugs {
-    private static final String WATCH = "server.v3.watch.";
+    private static final String WATCH = "api.v3.watch.";
     private static final String MVCC = "io.muster.mvcc.";
     private static final ClassDesc DEQUE = ClassDesc.of("java.util.Deque");
 
@@ -19,12 +19,12 @@ final class PlantedV3Bugs {
                 bug(
                         "v3-local-reads",
                         "Linearizable ranges do not ask the leader.",
-                        Mutation.before("server.v3.call.V3Context", "read", code -> code.iconst_0()
+                        Mutation.before("api.v3.call.V3Context", "read", code -> code.iconst_0()
                                 .istore(2))),
                 bug(
                         "v3-early-reads",
                         "Linearizable ranges do not wait until the store has applied the committed entries.",
-                        Mutation.fieldIsZero("server.raft.V3Applier", "await", "lastQueued")),
+                        Mutation.fieldIsZero("member.V3Applier", "await", "lastQueued")),
                 bug(
                         "v3-blind-compare",
                         "Every comparison of a transaction holds.",
@@ -32,13 +32,13 @@ final class PlantedV3Bugs {
                 bug(
                         "v3-reapplied-entries",
                         "After a restart, the store applies entries that it already has.",
-                        Mutation.returns("server.raft.V3Data", "has", 0),
-                        Mutation.callIsZero("server.raft.V3Data", "apply", "previous"),
-                        Mutation.callIsZero("server.raft.V3Data", "apply", "appliedIndex")),
+                        Mutation.returns("member.v3.V3Data", "has", 0),
+                        Mutation.callIsZero("member.v3.V3Data", "apply", "previous"),
+                        Mutation.callIsZero("member.v3.V3Data", "apply", "appliedIndex")),
                 bug(
                         "v3-no-flush",
                         "The log is truncated before the store is flushed.",
-                        Mutation.callBecomes("server.raft.V3Snapshot", "writeTo", "flush", code -> code.pop())),
+                        Mutation.callBecomes("member.v3.V3Snapshot", "writeTo", "flush", code -> code.pop())),
                 bug(
                         "v3-ignored-renewal",
                         "A keepalive is acknowledged, but the lease is not renewed.",

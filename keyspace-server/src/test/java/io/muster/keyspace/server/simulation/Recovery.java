@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.keyspace.membership.ClusterRecord;
-import io.muster.keyspace.server.raft.V3Log;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
+import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccView;
 import java.time.Duration;
 import java.util.List;

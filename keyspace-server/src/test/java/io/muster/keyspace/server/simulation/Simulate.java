@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
-import io.muster.flags.FlagScanner;
+import io.muster.common.flags.FlagScanner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

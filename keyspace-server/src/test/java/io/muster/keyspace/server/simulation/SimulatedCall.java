@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.simulation;
 
 import com.google.protobuf.Message;
-import io.muster.keyspace.server.v3.call.V3Client;
-import io.muster.keyspace.server.v3.call.V3Requests;
-import io.muster.keyspace.server.v3.call.V3Responses;
+import io.muster.api.v3.call.V3Client;
+import io.muster.api.v3.call.V3Requests;
+import io.muster.api.v3.call.V3Responses;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;

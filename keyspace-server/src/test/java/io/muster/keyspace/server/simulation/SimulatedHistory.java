@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.simulation;
 
-import io.muster.keyspace.server.raft.engine.LogProbe;
+import io.muster.consensus.LogProbe;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

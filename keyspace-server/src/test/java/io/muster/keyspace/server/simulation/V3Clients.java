@@ -2,7 +2,7 @@ package io.muster.keyspace.server.simulation;
 
 import com.google.protobuf.Message;
 import io.muster.grpc.v3.HashKVRequest;
-import io.muster.keyspace.server.loop.SimulatedProcess;
+import io.muster.host.loop.SimulatedProcess;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.check.ClientCall;

@@ -4,8 +4,8 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Watch;
 import io.muster.keyspace.WatchRequest;
-import io.muster.keyspace.server.raft.Member;
-import io.muster.keyspace.server.raft.MemberProbe;
+import io.muster.member.Member;
+import io.muster.member.MemberProbe;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.muster.keyspace.server.simulation;
 
+import io.muster.consensus.Promise;
+import io.muster.host.loop.Timeline;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.server.loop.Timeline;
-import io.muster.keyspace.server.peer.SimulatedNetwork;
-import io.muster.keyspace.server.raft.engine.Promise;
+import io.muster.member.peer.SimulatedNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

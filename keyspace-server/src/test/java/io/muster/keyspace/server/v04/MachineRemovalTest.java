@@ -1,11 +1,11 @@
 package io.muster.keyspace.server.v04;
 
-import static io.muster.keyspace.server.raft.TestCluster.eventually;
+import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.muster.keyspace.server.raft.TestCluster;
-import io.muster.keyspace.server.raft.engine.MemberRole;
+import io.muster.consensus.MemberRole;
+import io.muster.member.TestCluster;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;

@@ -1,5 +1,0 @@
-/// A small HTTP/1.1 client that is quick to load, for the command lines.
-@NullMarked
-package io.muster.etcdctl.http;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,130 @@
+package io.muster.api;
+
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The wrong passwords by user and address. After several different ones from an address, only one password
+/// per pause is checked. This applies to the right one too. Otherwise an immediate response would reveal the
+/// right one. The same user at other addresses is not delayed, nor are other users at that address. The same
+/// wrong password again is not a new guess, because a program may keep sending an old password.
+public final class PasswordGuesses {
+    /// The number of wrong passwords without consequences.
+    static final int FREE = 10;
+
+    /// The time after which one of them is forgotten.
+    public static final Duration PAUSE = Duration.ofSeconds(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(PasswordGuesses.class);
+    private static final int GUESSERS_MAX = 4096;
+    private static final Duration MEMORY = Duration.ofHours(1);
+
+    private final InstantSource clock;
+    private final Map<Guesser, Tally> tallies = new ConcurrentHashMap<>();
+
+    PasswordGuesses(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /// A user name and the address that it was sent from.
+    record Guesser(String user, InetAddress address) {
+        Guesser {
+            address = address instanceof Inet6Address ? network(address) : address;
+        }
+
+        // The owner of one IPv6 address usually has all addresses with the same first 64 bits.
+        private static InetAddress network(InetAddress address) {
+            try {
+                return InetAddress.getByAddress(Arrays.copyOf(Arrays.copyOf(address.getAddress(), 8), 16));
+            } catch (UnknownHostException e) {
+                throw new IllegalStateException("16 bytes are an address", e);
+            }
+        }
+    }
+
+    /// The refusal to check a password at present.
+    public static final class TooMany extends RejectedExecutionException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    /// Whether a password is already known to be wrong.
+    ///
+    /// @param password together with the hash that it should match
+    /// @throws TooMany when the password must not be checked at present
+    boolean knowAsWrong(Guesser guesser, Object password) {
+        Tally tally = tallies.isEmpty() ? null : tallies.get(guesser);
+        return tally != null && tally.knows(guesser, password, clock.instant());
+    }
+
+    /// Records a wrong password.
+    void add(Guesser guesser, Object password) {
+        if (tallies.size() >= GUESSERS_MAX && !tallies.containsKey(guesser)) {
+            tallies.keySet().stream().findAny().ifPresent(tallies::remove);
+        }
+        tallies.computeIfAbsent(guesser, _ -> new Tally()).add(guesser, password, clock.instant());
+    }
+
+    private static final class Tally {
+        private final SequencedSet<Object> wrong = new LinkedHashSet<>();
+        private Instant forgiven = Instant.MIN;
+        private @Nullable Instant last;
+        private long tries;
+
+        synchronized boolean knows(Guesser guesser, Object password, Instant now) {
+            forgive(now);
+            boolean known = wrong.contains(password);
+            if (known || wrong.size() >= FREE) {
+                count(guesser, now);
+            }
+            if (!known && wrong.size() >= FREE) {
+                throw new TooMany();
+            }
+            return known;
+        }
+
+        synchronized void add(Guesser guesser, Object password, Instant now) {
+            forgive(now);
+            // Several passwords may have been checked at the same time.
+            if (wrong.add(password) && wrong.size() > FREE) {
+                wrong.removeFirst();
+            }
+            count(guesser, now);
+        }
+
+        // When the clock is set back, a new pause starts, which is no longer than usual.
+        private void forgive(Instant now) {
+            if (wrong.isEmpty() || now.isBefore(forgiven)) {
+                forgiven = now;
+            }
+            while (!wrong.isEmpty() && !forgiven.plus(PAUSE).isAfter(now)) {
+                wrong.removeFirst();
+                forgiven = forgiven.plus(PAUSE);
+            }
+        }
+
+        // Only the first, tenth, hundredth attempt and so on is logged, so that guesses do not flood the log.
+        private void count(Guesser guesser, Instant now) {
+            tries = last == null || last.plus(MEMORY).isBefore(now) ? 1 : tries + 1;
+            last = now;
+            if (Long.toString(tries).matches("10*")) {
+                LOG.warn(
+                        "auth: incorrect password for user: {} address={} tries={}",
+                        guesser.user(),
+                        guesser.address().getHostAddress(),
+                        tries);
+            }
+        }
+    }
+}

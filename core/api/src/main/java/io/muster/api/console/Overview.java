@@ -1,0 +1,52 @@
+package io.muster.api.console;
+
+import io.muster.member.MemberView;
+import io.muster.member.doctor.Examination;
+import io.muster.member.doctor.Examiner;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster's part of the members page.
+final class Overview {
+    private final MemberView member;
+    private final Examiner examiner;
+    private volatile @Nullable ClusterPart last;
+
+    Overview(MemberView member) {
+        this.member = member;
+        this.examiner = new Examiner(member);
+    }
+
+    /// Waits for the answers, a few seconds at most.
+    ClusterPart now() {
+        ClusterPart part = show(examiner.examine());
+        last = part;
+        return part;
+    }
+
+    /// The result of the last call of [#now], without waiting.
+    ClusterPart latest() {
+        ClusterPart known = last;
+        return known == null ? now() : known;
+    }
+
+    private ClusterPart show(Examination cluster) {
+        long latest = cluster.members().stream()
+                .mapToLong(each -> each.figures() == null ? 0 : each.figures().index())
+                .max()
+                .orElse(0);
+        long leader = member.status().leaderId();
+        List<MemberRow> rows = cluster.members().stream()
+                .map(each -> MemberRow.of(
+                                each.info(), each.info().id() == leader, each.connected(), each.figures(), latest)
+                        .withTrouble(cluster.divergence().trouble(each.info().id())))
+                .toList();
+        return ClusterPart.of(
+                rows,
+                leader != 0,
+                cluster.divergence(),
+                member.clusterId(),
+                member.keyspace().index(),
+                cluster.findings());
+    }
+}

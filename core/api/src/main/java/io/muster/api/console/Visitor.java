@@ -1,0 +1,26 @@
+package io.muster.api.console;
+
+import io.muster.keyspace.Key;
+import java.util.List;
+
+/// The person at a browser. What they may do is decided anew at each question.
+public interface Visitor {
+    /// The user's name; empty for a guest.
+    String name();
+
+    /// Whether access control is on.
+    boolean isGuarded();
+
+    /// Whether they may read a node.
+    ///
+    /// @param below whether to read everything below it, too
+    boolean mayRead(Key key, boolean below);
+
+    boolean mayWrite(Key key);
+
+    /// Whether they may write keys in a directory.
+    boolean mayWriteIn(Key directory);
+
+    /// The patterns of the keys that they may read.
+    List<String> readable();
+}

@@ -1,0 +1,111 @@
+package io.muster.api.v2;
+
+import io.muster.api.console.Doorkeeper;
+import io.muster.api.console.SessionCookies;
+import io.muster.api.console.Visitor;
+import io.muster.http.server.Exchange;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.wire.Utf8;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+
+/// The users who logged in on a page of this member. A session ends with its cookie, with the member, after a change
+/// of the password, and when nobody uses it for half a day. It counts for pages alone, never for the APIs.
+final class BrowserSessions implements Doorkeeper {
+    private final Authenticator authenticator;
+    private final SessionCookies<Caller.Known> sessions;
+
+    BrowserSessions(Authenticator authenticator, long memberId) {
+        this.authenticator = authenticator;
+        this.sessions = new SessionCookies<>("muster", memberId);
+    }
+
+    @Override
+    public Visitor visitor(Request request) {
+        Optional<String> session = sessions.use(request);
+        if (session.isPresent()) {
+            return new Person(authenticator, () -> user(session.get()));
+        }
+        Caller caller = Caller.of(Exchange.of(request));
+        return new Person(authenticator, () -> caller);
+    }
+
+    // A page that stays open shows nothing more once its visitor has logged out, and does not keep the session alive.
+    private Caller user(String session) {
+        Caller.Known known = sessions.peek(session).orElse(null);
+        return known != null && authenticator.isPresent(known) ? known : Caller.GUEST;
+    }
+
+    @Override
+    public void logIn(
+            String name,
+            String password,
+            Request request,
+            Response response,
+            Callback callback,
+            Consumer<Boolean> service) {
+        String pair = Base64.getEncoder().encodeToString(Utf8.encode(name + ":" + password));
+        Request shown = new Request.Wrapper(request) {
+            private final HttpFields headers =
+                    HttpFields.build(request.getHeaders()).put(HttpHeader.AUTHORIZATION, "Basic " + pair);
+
+            @Override
+            public HttpFields getHeaders() {
+                return headers;
+            }
+        };
+        authenticator.identify(shown, response, callback, caller -> {
+            if (caller instanceof Caller.Known known) {
+                sessions.begin(known, request, response);
+            }
+            service.accept(caller instanceof Caller.Known);
+        });
+    }
+
+    @Override
+    public void logOut(Request request, Response response) {
+        sessions.end(request, response);
+    }
+
+    private record Person(Authenticator authenticator, Supplier<Caller> caller) implements Visitor {
+        @Override
+        public String name() {
+            return caller.get() instanceof Caller.Known known ? known.name() : "";
+        }
+
+        @Override
+        public boolean isGuarded() {
+            return authenticator.isOn();
+        }
+
+        // A permission for what is in a directory covers the directory with a slash at its end.
+        @Override
+        public boolean mayRead(Key key, boolean below) {
+            return authenticator.admits(caller.get(), key.path(), false, below)
+                    || authenticator.admits(caller.get(), key.path() + "/", false, below);
+        }
+
+        @Override
+        public boolean mayWrite(Key key) {
+            return authenticator.admits(caller.get(), key.path(), true, false);
+        }
+
+        @Override
+        public boolean mayWriteIn(Key directory) {
+            return authenticator.admits(caller.get(), directory.path() + "/", true, false);
+        }
+
+        @Override
+        public List<String> readable() {
+            return authenticator.readable(caller.get());
+        }
+    }
+}

@@ -1,0 +1,26 @@
+package io.muster.api.v2;
+
+import io.muster.http.server.Exchange;
+
+/// The sender of a request, as access control sees it.
+sealed interface Caller {
+    /// A sender without credentials.
+    record Guest() implements Caller {}
+
+    /// A sender that has proven its password or certificate.
+    ///
+    /// @param passwordHash the user's password hash at that time; after a change of the password, this proof
+    ///     is void
+    record Known(String name, String passwordHash) implements Caller {}
+
+    /// A sender with wrong credentials.
+    record Stranger() implements Caller {}
+
+    Caller GUEST = new Guest();
+    Caller STRANGER = new Stranger();
+
+    /// The caller of a request. On a route that does not identify callers, it has no permissions.
+    static Caller of(Exchange exchange) {
+        return exchange.caller() instanceof Caller caller ? caller : STRANGER;
+    }
+}

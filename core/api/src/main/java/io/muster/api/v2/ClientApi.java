@@ -1,0 +1,232 @@
+package io.muster.api.v2;
+
+import io.javalin.Javalin;
+import io.javalin.config.JavalinConfig;
+import io.javalin.http.HttpResponseException;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.api.Dialect;
+import io.muster.api.Passwords;
+import io.muster.api.console.Console;
+import io.muster.api.console.ConsoleRoutes;
+import io.muster.api.console.V3Console;
+import io.muster.api.console.V3ConsoleRoutes;
+import io.muster.api.keys.ClientSettings;
+import io.muster.api.keys.KeysHandler;
+import io.muster.api.v3.gateway.GatewayRoutes;
+import io.muster.api.v3.port.V3Port;
+import io.muster.common.admission.StoreDescriptors;
+import io.muster.http.server.Cors;
+import io.muster.http.server.HttpServerSetup;
+import io.muster.http.server.PortUsage;
+import io.muster.http.server.RouteHandler;
+import io.muster.http.server.Routes;
+import io.muster.member.MemberView;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The client port of a member: all its APIs, on any number of addresses.
+public final class ClientApi implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientApi.class);
+
+    private static final Duration LEADER_LOOK_INTERVAL = Duration.ofMillis(500);
+
+    private final MemberView member;
+    private final String origin;
+    private final InstantSource clock;
+    private final PortUsage usage;
+    private final LeaderUptime leadership;
+    private final KeysHandler keys;
+    private final Passwords passwords;
+    private final V3Roots v3Roots;
+    private final Authenticator authenticator;
+    private final StatusApi status;
+    private final ProbesApi probes;
+    private final MonitoringApi monitoring;
+    private final ClientSettings settings;
+    private final V3Port v3;
+    private final BooleanSupplier servesV3;
+    private final Javalin javalin;
+    private @Nullable Console console;
+    private @Nullable RouteHandler v3Console;
+
+    private ClientApi(
+            List<HttpServerSetup.Listener> sockets,
+            MemberView member,
+            String origin,
+            ClientSettings settings,
+            V3Port.Source v3,
+            BooleanSupplier servesV3,
+            InstantSource clock,
+            PrometheusMeterRegistry meters,
+            int passwordCost) {
+        this.member = member;
+        this.origin = origin;
+        this.clock = clock;
+        this.leadership = new LeaderUptime(clock.instant());
+        this.usage = PortUsage.ofPort(settings.limits(), StoreDescriptors.reserved(), meters);
+        this.keys = new KeysHandler(member.keyspace(), member.clusterId(), member::status, settings, usage, meters);
+        this.passwords = new Passwords(clock, passwordCost);
+        this.v3Roots = new V3Roots(member);
+        this.authenticator = new Authenticator(member::access, v3Roots, passwords);
+        QuorumProbe quorum = new QuorumProbe(member);
+        this.status = new StatusApi(member, quorum, settings.dialect());
+        this.probes = new ProbesApi(quorum);
+        this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
+        this.settings = settings;
+        this.servesV3 = servesV3;
+        this.v3 = new V3Port(v3, usage, meters);
+        this.javalin = Javalin.create(config -> configure(config, sockets, settings));
+    }
+
+    /// Starts to serve.
+    ///
+    /// @param sockets already bound; closed together with this port
+    /// @param origin the description of the etcd that the data comes from, for snapshots; may be empty
+    /// @param meters the registry that `/metrics` shows; this port adds its own meters
+    public static ClientApi start(
+            List<HttpServerSetup.Listener> sockets,
+            MemberView member,
+            String origin,
+            ClientSettings settings,
+            V3Port.Source v3,
+            BooleanSupplier servesV3,
+            InstantSource clock,
+            PrometheusMeterRegistry meters) {
+        return start(sockets, member, origin, settings, v3, servesV3, clock, meters, Passwords.COST);
+    }
+
+    /// @param passwordCost the bcrypt cost, which tests lower
+    static ClientApi start(
+            List<HttpServerSetup.Listener> sockets,
+            MemberView member,
+            String origin,
+            ClientSettings settings,
+            V3Port.Source v3,
+            BooleanSupplier servesV3,
+            InstantSource clock,
+            PrometheusMeterRegistry meters,
+            int passwordCost) {
+        ClientApi api = new ClientApi(sockets, member, origin, settings, v3, servesV3, clock, meters, passwordCost);
+        api.javalin.start();
+        api.lookAtLeader();
+        return api;
+    }
+
+    /// Stops accepting clients, ends open requests and releases the ports.
+    @Override
+    public void close() {
+        synchronized (this) {
+            if (console != null) {
+                console.close();
+            }
+        }
+        v3.close();
+        javalin.stop();
+        keys.close();
+        passwords.close();
+    }
+
+    Duration clientTimeout() {
+        return usage.patience();
+    }
+
+    /// Adds what a port for monitoring alone offers.
+    void addMonitoringTo(Routes routes) {
+        status.addTo(routes);
+        probes.addTo(routes);
+        monitoring.addMetricsTo(routes);
+    }
+
+    private void configure(JavalinConfig config, List<HttpServerSetup.Listener> sockets, ClientSettings settings) {
+        Dialect dialect = settings.dialect();
+        HttpServerSetup.apply(config);
+        Routes routes = new Routes("client", new CatchUpGate(member, v3Roots, authenticator, keys));
+        config.jetty.modifyServer(server -> server.setHandler(new RequestDispatcher(
+                routes,
+                usage,
+                settings,
+                () -> v3.settings().enabled() && member.v3InUse().isDone())));
+        HttpServerSetup.listen(config, sockets, usage, v3);
+        // first, because it has most requests
+        new KeysRoute(keys, authenticator).addTo(routes, settings.maxRequestBytes());
+        if (settings.pages()) {
+            addConsoleTo(routes);
+        }
+        new MembersApi(member, dialect, clock).addTo(routes);
+        new JoinApi(member, () -> settings.v2() || servesV3.getAsBoolean()).addTo(routes);
+        new DoctorApi(member).addTo(routes);
+        new SnapshotApi(member, origin).addTo(routes);
+        new AuthApi(member, passwords).addTo(routes);
+        if (dialect.hasFirstPaths()) {
+            new V04PathsApi(member, dialect).addTo(routes);
+        }
+        status.addTo(routes);
+        probes.addTo(routes);
+        LogLevelApi.addTo(routes);
+        monitoring.addTo(routes);
+        if (settings.profiles()) {
+            ProfilesApi.addTo(routes);
+        }
+        if (settings.fleetLock()) {
+            new FleetLockApi(member, authenticator).addTo(routes);
+        }
+        new StatsApi(member, leadership, clock).addTo(routes);
+        if (v3.settings().servesGateway()) {
+            new GatewayRoutes(v3).addTo(routes);
+        }
+        config.routes.exception(
+                HttpResponseException.class,
+                (e, context) -> Routes.message(context, e.getStatus(), String.valueOf(e.getMessage())));
+        config.routes.exception(Exception.class, (e, context) -> {
+            LOG.error("{} {} failed", context.method(), context.path(), e);
+            Routes.message(context, 500, "Internal Server Error");
+        });
+    }
+
+    private void addConsoleTo(Routes routes) {
+        ConsoleRoutes pages = new ConsoleRoutes(this::console);
+        if (settings.v2() || v3.settings().enabled()) {
+            pages.addAssetsTo(routes);
+        }
+        if (settings.v2()) {
+            pages.addTo(routes, settings.maxRequestBytes());
+        }
+        if (v3.settings().enabled()) {
+            new V3ConsoleRoutes(this::v3Console).addTo(routes, !settings.v2());
+        }
+    }
+
+    private synchronized RouteHandler v3Console() {
+        if (v3Console == null) {
+            v3Console = new V3Console(member, v3, usage, new Cors(settings.corsOrigins()), settings.v2());
+        }
+        return v3Console;
+    }
+
+    // Made for the first browser: what it needs takes a member several MB.
+    private synchronized Console console() {
+        if (console == null) {
+            console = new Console(
+                    member,
+                    new BrowserSessions(authenticator, member.id()),
+                    usage,
+                    new Cors(settings.corsOrigins()),
+                    v3.settings().enabled());
+        }
+        return console;
+    }
+
+    private void lookAtLeader() {
+        leadership.seen(member.status(), clock.instant());
+        javalin.jettyServer()
+                .server()
+                .getScheduler()
+                .schedule(this::lookAtLeader, LEADER_LOOK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,57 @@
+package io.muster.api.v2;
+
+import io.javalin.http.Context;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.common.admission.Audience;
+import io.muster.host.process.ProcessMeters;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.Routes;
+import io.muster.member.MemberView;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// The API for monitoring: `/metrics` and `/debug/vars`. Source: `admin_guide.md` of etcd 2.3.
+final class MonitoringApi {
+    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final MemberView member;
+    private final Authenticator authenticator;
+    private final PrometheusMeterRegistry meters;
+    private final RebootLockMeters locks;
+
+    MonitoringApi(MemberView member, Authenticator authenticator, InstantSource clock, PrometheusMeterRegistry meters) {
+        this.member = member;
+        this.authenticator = authenticator;
+        this.meters = meters;
+        this.locks = new RebootLockMeters(member, clock, meters);
+        new StoreMeters(member::counts).bindTo(meters);
+        new ProcessMeters().bindTo(meters);
+    }
+
+    void addTo(Routes routes) {
+        addMetricsTo(routes);
+        routes.serve("/debug/vars", "GET", Audience.ANYONE_IDENTIFIED, this::variables);
+    }
+
+    void addMetricsTo(Routes routes) {
+        routes.serve("/metrics", "GET", Audience.ANYONE, this::metrics);
+    }
+
+    private void metrics(Context context) {
+        locks.update();
+        context.status(200).contentType(CONTENT_TYPE).result(meters.scrape(CONTENT_TYPE));
+    }
+
+    private void variables(Context context) {
+        Map<String, Object> variables = new LinkedHashMap<>();
+        if (!member.isPartial() && authenticator.isAdmin(Exchange.of(context))) {
+            // The command line may contain a discovery token, which monitoring does not need.
+            variables.put("cmdline", DebugVars.commandLine());
+        }
+        variables.put("file_descriptor_limit", DebugVars.fileDescriptorLimit());
+        variables.put("memstats", DebugVars.memory());
+        variables.put("raft.status", DebugVars.raft(member.id(), member.status(), member.progress()));
+        context.json(variables);
+    }
+}

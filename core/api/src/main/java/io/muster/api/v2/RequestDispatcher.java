@@ -1,0 +1,51 @@
+package io.muster.api.v2;
+
+import io.muster.api.keys.ClientSettings;
+import io.muster.http.server.EntryHandler;
+import io.muster.http.server.PlainText;
+import io.muster.http.server.PortUsage;
+import io.muster.http.server.Redirect;
+import io.muster.http.server.RequestPath;
+import io.muster.http.server.Routes;
+import java.util.function.BooleanSupplier;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+
+/// The entry of a member's client port: CORS, `OPTIONS` and redirects to clean paths.
+final class RequestDispatcher extends EntryHandler {
+
+    private final ClientSettings settings;
+    private final BooleanSupplier hasV3Data;
+
+    RequestDispatcher(Routes routes, PortUsage usage, ClientSettings settings, BooleanSupplier hasV3Data) {
+        super(routes, usage, settings.hosts(), settings.corsOrigins());
+        this.settings = settings;
+        this.hasV3Data = hasV3Data;
+    }
+
+    @Override
+    protected @Nullable RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
+        cors.allow(request, response);
+        if (request.getMethod().equals("OPTIONS")) {
+            response.setStatus(200);
+            response.write(true, null, callback);
+            return null;
+        }
+        if (!path.isClean()) {
+            Redirect.toClean(path, request, response, callback);
+            return null;
+        }
+        if (settings.closes(path.decoded()) && !servesWithoutV2(path.decoded())) {
+            PlainText.send(404, "404 page not found\n", response, callback);
+            return null;
+        }
+        return path;
+    }
+
+    // A snapshot is also the only backup of v3 data. Without v2, only the v3 console has a route for "/".
+    private boolean servesWithoutV2(String path) {
+        return path.equals("/") || (path.equals(SnapshotApi.PATH) && hasV3Data.getAsBoolean());
+    }
+}

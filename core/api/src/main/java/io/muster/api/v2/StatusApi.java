@@ -1,0 +1,84 @@
+package io.muster.api.v2;
+
+import io.javalin.http.Context;
+import io.muster.api.Dialect;
+import io.muster.common.admission.Audience;
+import io.muster.http.server.Routes;
+import io.muster.keyspace.wire.HealthJson;
+import io.muster.member.MemberView;
+import io.muster.member.health.Divergence;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// The API of a member's health and version: `/health` and `/version`. Source: `admin_guide.md` of etcd 2.3.
+final class StatusApi {
+    private final MemberView member;
+    private final QuorumProbe quorum;
+    private final Dialect dialect;
+
+    StatusApi(MemberView member, QuorumProbe quorum, Dialect dialect) {
+        this.member = member;
+        this.quorum = quorum;
+        this.dialect = dialect;
+    }
+
+    void addTo(Routes routes) {
+        routes.serve("/version", "GET", Audience.ANYONE, this::version);
+        routes.serve("/health", "GET", Audience.ANYONE, this::health);
+    }
+
+    private void version(Context context) {
+        if (dialect.hasFirstPaths()) {
+            Routes.text(context, 200, "etcd " + dialect.serverVersion());
+            return;
+        }
+        Map<String, String> versions = new LinkedHashMap<>();
+        versions.put("etcdserver", dialect.serverVersion());
+        versions.put("etcdcluster", dialect.clusterVersion());
+        context.json(versions);
+    }
+
+    private void health(Context context) {
+        if ("true".equals(context.queryParam("serializable"))) {
+            answerHealth(context, true);
+        } else {
+            context.future(() -> quorum.agrees().thenAccept(agreed -> answerHealth(context, agreed)));
+        }
+    }
+
+    // A healthy response without remarks has etcd's exact text.
+    private void answerHealth(Context context, boolean agreed) {
+        String hang = quorum.hang();
+        Divergence divergence = member.divergence();
+        List<String> excluded = context.queryParams("exclude");
+        String alarm = Stream.concat(
+                        divergence.inDoubt() ? Stream.of("CORRUPT") : Stream.empty(), quorum.alarms().stream())
+                .filter(name -> !excluded.contains(name))
+                .findFirst()
+                .orElse("");
+        boolean refuses = member.disk().refusal() != null && !excluded.contains("NOSPACE");
+        String diverged = divergence.trouble();
+        String reason = !hang.isEmpty()
+                ? hang
+                : !alarm.isEmpty()
+                        ? "ALARM " + alarm
+                        : !agreed && !refuses ? noQuorum() : member.disk().trouble();
+        boolean healthy = agreed && hang.isEmpty() && alarm.isEmpty() && !refuses;
+        if (!reason.isEmpty() || !diverged.isEmpty()) {
+            // The first use of Context#json loads so many classes that a busy member misses etcdctl's timeout.
+            context.status(healthy ? 200 : 503)
+                    .contentType(Routes.JSON)
+                    .result(HealthJson.write(healthy, reason, diverged));
+        } else {
+            Routes.text(context, 200, dialect.healthy());
+        }
+    }
+
+    private String noQuorum() {
+        String disk = member.disk().trouble();
+        return (quorum.hasLeader() ? "no quorum has confirmed a read in time" : "RAFT NO LEADER")
+                + (disk.isEmpty() ? "" : "; " + disk);
+    }
+}

@@ -1,0 +1,165 @@
+package io.muster.api.v3;
+
+import com.google.protobuf.Message;
+import io.muster.api.v3.call.V3Call;
+import io.muster.api.v3.call.V3Client;
+import io.muster.api.v3.call.V3Context;
+import io.muster.api.v3.call.V3Dispatcher;
+import io.muster.api.v3.call.V3Gate;
+import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Requests;
+import io.muster.api.v3.call.V3Responses;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.member.v3.V3Log;
+import io.muster.mvcc.Inspector;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The checks that every v3 call passes before its handler sees it.
+final class CallAdmission implements V3Dispatcher {
+    private static final Logger LOG = LoggerFactory.getLogger(CallAdmission.class);
+
+    private static final V3Error DISABLED = new V3Error(
+            V3Error.Code.UNIMPLEMENTED, "the v3 API is turned off on this member; start it with --enable-v3=true");
+    private static final V3Error FAULT =
+            new V3Error(V3Error.Code.INTERNAL, "internal error; see the log of the member");
+
+    private static final String STATUS = "etcdserverpb.Maintenance/Status";
+
+    // These describe the cluster, whatever its version, and also without a quorum.
+    private static final Set<String> DESCRIPTIVE = Set.of(
+            STATUS, "etcdserverpb.Cluster/MemberList", "grpc.health.v1.Health/Check", "grpc.health.v1.Health/Watch");
+
+    private final V3Context context;
+    private final V3Gate gate;
+    private final List<V3Method<?, ?>> methods;
+    private final V3Method<?, ?> range;
+
+    CallAdmission(V3Context context, V3Gate gate, List<V3Method<?, ?>> methods) {
+        this.context = context;
+        this.gate = gate;
+        this.methods = methods;
+        this.range = methods.stream()
+                .filter(method -> method.request() instanceof RangeRequest)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Override
+    public List<V3Method<?, ?>> methods() {
+        return methods;
+    }
+
+    @Override
+    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+            V3Method.Unary<Q, A> method, Q request, V3Client client) {
+        return admit(method, request, client)
+                .thenCompose(admitted -> admitted.then(call -> method.handler().apply(request, call)))
+                .exceptionally(fault -> report(method, fault).result());
+    }
+
+    @Override
+    public <A> CompletableFuture<Result<A>> inspect(V3Client client, Function<Inspector, Result<A>> query) {
+        return admit(range, range.request(), client)
+                .thenCompose(admitted -> admitted.then(call ->
+                        context.read(call.identity(), true, view -> query.apply(view.inspect(call.identity())))))
+                .exceptionally(fault -> report(range, fault).result());
+    }
+
+    @Override
+    public <Q extends Message, A extends Message> V3Requests<Q> open(
+            V3Method.Streaming<Q, A> method, V3Responses<A> responses, V3Client client) {
+        CompletableFuture<Result<V3Requests<Q>>> opened = admit(method, method.request(), client)
+                .thenApply(admitted ->
+                        admitted.<V3Requests<Q>>map(call -> method.handler().apply(responses, call)))
+                .exceptionally(fault -> report(method, fault).result());
+        var _ = opened.thenAccept(result -> {
+            if (result instanceof Result.Failed<V3Requests<Q>> failed) {
+                responses.fail(failed.error());
+            }
+        });
+        return new V3Requests<>() {
+            @Override
+            public CompletionStage<Void> take(Q message) {
+                return withHandler(handler -> handler.take(message));
+            }
+
+            @Override
+            public void halfClosed() {
+                var _ = withHandler(handler -> {
+                    handler.halfClosed();
+                    return CompletableFuture.allOf();
+                });
+            }
+
+            private CompletableFuture<Void> withHandler(Function<V3Requests<Q>, CompletionStage<Void>> step) {
+                return opened.thenCompose(result -> result instanceof Result.Ok<V3Requests<Q>> ok
+                                ? step.apply(ok.value())
+                                : CompletableFuture.allOf())
+                        .exceptionallyCompose(fault -> {
+                            responses.fail(report(method, fault));
+                            return CompletableFuture.allOf();
+                        });
+            }
+        };
+    }
+
+    private CompletableFuture<Result<V3Call>> admit(V3Method<?, ?> method, Message request, V3Client client) {
+        V3Error refusal = refusal(method, request, client);
+        if (refusal != null) {
+            return CompletableFuture.completedFuture(refusal.result());
+        }
+        CompletableFuture<Result<MvccState>> usable = DESCRIPTIVE.contains(method.name())
+                ? CompletableFuture.completedFuture(Result.of(context.log().state()))
+                : usable();
+        return usable.thenCompose(ready -> ready.then(_ -> gate.admit(client, method.requires())))
+                .thenApply(admitted -> admitted.map(identity -> new V3Call(client, identity)));
+    }
+
+    private @Nullable V3Error refusal(V3Method<?, ?> method, Message request, V3Client client) {
+        if (!context.settings().enabled()) {
+            return DISABLED;
+        }
+        if (context.member().isLearner()
+                && !method.name().equals(STATUS)
+                && !(request instanceof RangeRequest range && range.getSerializable())) {
+            return V3Error.NOT_FOR_LEARNER;
+        }
+        return client.requiresLeader() && context.member().status().leaderId() == 0 ? V3Error.NO_LEADER : null;
+    }
+
+    private CompletableFuture<Result<MvccState>> usable() {
+        if (context.member().cluster().version() >= V3Log.CLUSTER_VERSION) {
+            return context.log().caughtUp();
+        }
+        return context.log()
+                .linearize()
+                .thenApply(ready -> ready.equals(V3Error.NOT_CAPABLE.result())
+                        ? versionTooLow().result()
+                        : ready);
+    }
+
+    // Not UNAVAILABLE, which clients retry until their timeout without showing the text.
+    private V3Error versionTooLow() {
+        return new V3Error(
+                V3Error.Code.FAILED_PRECONDITION,
+                V3Error.NOT_CAPABLE.text() + ": the v3 API needs cluster version " + V3Log.CLUSTER_VERSION
+                        + ", but the cluster has version "
+                        + context.member().cluster().version()
+                        + "; upgrade and start every member, without --max-cluster-version");
+    }
+
+    private static V3Error report(V3Method<?, ?> method, Throwable fault) {
+        LOG.error("{} failed", method.name(), fault);
+        return FAULT;
+    }
+}

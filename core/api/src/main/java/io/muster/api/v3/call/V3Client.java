@@ -1,0 +1,31 @@
+package io.muster.api.v3.call;
+
+import io.muster.mvcc.api.ResponseMemory;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/// The client behind one call, as its transport sees it.
+public interface V3Client {
+    /// The gRPC metadata `token`, or the gateway's `Authorization` header.
+    @Nullable
+    String token();
+
+    /// The common name of a verified client certificate.
+    @Nullable
+    String certificateName();
+
+    /// Whether the call came through the JSON gateway.
+    boolean viaGateway();
+
+    /// Whether the call must fail while the member has no leader (`hasleader`).
+    boolean requiresLeader();
+
+    /// The client's IP address, without a port.
+    String address();
+
+    /// The memory for a unary response. It is released when the call ends.
+    ResponseMemory memory();
+
+    /// Completes when the call has ended for any reason, such as a disconnect or a deadline.
+    CompletionStage<Void> ended();
+}

@@ -1,0 +1,167 @@
+package io.muster.api.v3.call;
+
+import com.google.protobuf.Message;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.MemberRole;
+import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.ResponseHeader;
+import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.access.Role;
+import io.muster.member.MemberView;
+import io.muster.member.v3.V3Log;
+import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.auth.AuthState;
+import io.muster.mvcc.backend.BackendClosedException;
+import io.muster.mvcc.backend.DamagedStoreException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// What every service needs.
+///
+/// @param scheduler the only source of time and randomness, so that services can be simulated
+/// @param readers runs tasks that may wait for the disk
+public record V3Context(
+        MemberView member,
+        V3Log log,
+        V3Settings settings,
+        Scheduler scheduler,
+        Executor readers,
+        MeterRegistry meters) {
+    /// The identity of the member's own commands.
+    public static final Identity MEMBER = Identity.newBuilder().setRoot(true).build();
+
+    /// The error of a read whose store was closed under it.
+    public static final V3Error STORE_CLOSED =
+            new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
+
+    public ResponseHeader header(long revision) {
+        return ResponseHeader.newBuilder()
+                .setClusterId(member.clusterId())
+                .setMemberId(member.id())
+                .setRevision(revision)
+                .setRaftTerm(member.status().term())
+                .build();
+    }
+
+    /// The header with the newest applied revision.
+    public ResponseHeader header() {
+        return header(log.state().revision());
+    }
+
+    public boolean isLeader() {
+        return member.status().role() == MemberRole.LEADER;
+    }
+
+    /// Why an identity that was admitted earlier does not meet a requirement at present; null if it does. No I/O.
+    public @Nullable V3Error check(Identity identity, Requires requires) {
+        AuthState auth = log.state().auth();
+        V3Error denied = checkV2(identity, auth);
+        return switch (requires) {
+            case NOTHING -> null;
+            case USER -> denied != null ? denied : auth.checkUser(identity);
+            case ROOT -> denied != null ? denied : auth.checkRoot(identity);
+        };
+    }
+
+    /// Why an identity that was admitted earlier may not read a range at present; null if it may. No I/O.
+    public @Nullable V3Error checkRead(Identity identity, KeyRange range) {
+        AuthState auth = log.state().auth();
+        V3Error denied = checkV2(identity, auth);
+        return denied != null ? denied : auth.checkRead(identity, range);
+    }
+
+    /// Proposes a command. The response's header has only the revision.
+    public <A extends Message> CompletableFuture<Result<A>> propose(
+            V3Command.Builder command, Identity identity, Class<A> response) {
+        // The store does not know v2's users, and a stream or a lock may have been admitted long ago.
+        V3Error denied = checkV2(identity, log.state().auth());
+        if (denied != null) {
+            return CompletableFuture.completedFuture(denied.result());
+        }
+        if (identity.getSerializedSize() > 0) {
+            command.setIdentity(identity.getRoot() ? MEMBER : identity);
+        }
+        if (settings.quotaBytes() > 0) {
+            command.setQuotaBytes(settings.quotaBytes()).setMemberId(member.id());
+        }
+        V3Command built = command.build();
+        if (built.getSerializedSize() > settings.maxRequestBytes() && !built.hasLease()) {
+            return CompletableFuture.completedFuture(V3Error.REQUEST_TOO_LARGE.result());
+        }
+        return log.propose(built).thenApply(result -> result.map(response::cast));
+    }
+
+    /// Reads the store on a thread that may wait for the disk.
+    ///
+    /// @param identity is checked again, because the member may have learned of a change while the read waited
+    public <A> CompletableFuture<Result<A>> read(
+            Identity identity, boolean linearizable, Function<MvccView, Result<A>> query) {
+        return read(identity, linearizable, () -> null, query);
+    }
+
+    /// Like [#read(Identity, boolean, Function)], but needs no other thread if the result is cached.
+    ///
+    /// @param cached must not wait; returns null if the result is not cached
+    public <A> CompletableFuture<Result<A>> read(
+            Identity identity,
+            boolean linearizable,
+            Supplier<@Nullable Result<A>> cached,
+            Function<MvccView, Result<A>> query) {
+        return (linearizable ? log.linearize() : log.caughtUp())
+                .thenCompose(ready -> ready.then(_ -> {
+                    Result<A> known = cached.get();
+                    if (known == null) {
+                        return CompletableFuture.supplyAsync(() -> readView(identity, query), readers);
+                    }
+                    V3Error denied = check(identity, Requires.USER);
+                    return CompletableFuture.completedFuture(denied == null ? known : denied.<A>result());
+                }));
+    }
+
+    private <A> Result<A> readView(Identity identity, Function<MvccView, Result<A>> query) {
+        try (MvccView view = log.view()) {
+            V3Error denied = check(identity, Requires.USER);
+            return denied == null ? query.apply(view) : denied.result();
+        } catch (DamagedStoreException e) {
+            log.halt(e);
+            return V3Error.STOPPED.result();
+        } catch (BackendClosedException e) {
+            return STORE_CLOSED.result();
+        }
+    }
+
+    // While only v2 auth is enabled, v2's root users are the only users of the v3 API.
+    private @Nullable V3Error checkV2(Identity identity, AuthState auth) {
+        boolean fromV2 = !identity.getV2PasswordHash().isEmpty();
+        if (auth.enabled()) {
+            return fromV2 ? V3Error.INVALID_TOKEN : null;
+        }
+        Access incoming = log.incomingAccess();
+        Access v2 = incoming != null && incoming.enabled() ? incoming : member.access();
+        if (identity.equals(MEMBER)) {
+            return null;
+        }
+        if (!v2.enabled()) {
+            // The v2 store runs ahead, so v3 auth may have replaced v2 auth in an entry that `auth` lacks.
+            return log.isBehindV2Auth() || log.state().auth().enabled() ? V3Error.USER_EMPTY : null;
+        }
+        if (!fromV2) {
+            return V3Error.USER_EMPTY;
+        }
+        return v2.user(identity.getUser())
+                        .filter(user -> user.roleNames().contains(Role.ROOT)
+                                && user.passwordHash().equals(identity.getV2PasswordHash()))
+                        .isPresent()
+                ? null
+                : V3Error.INVALID_TOKEN;
+    }
+}

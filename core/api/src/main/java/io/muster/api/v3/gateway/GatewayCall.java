@@ -1,0 +1,163 @@
+package io.muster.api.v3.gateway;
+
+import com.google.protobuf.Message;
+import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.port.PortCalls;
+import io.muster.api.v3.port.RemoteClient;
+import io.muster.api.v3.port.V3Port;
+import io.muster.common.admission.Allowance;
+import io.muster.common.admission.Reservation;
+import io.muster.grpc.GrpcPort;
+import io.muster.http.server.ClientDisconnect;
+import io.muster.http.server.Exchange;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// One call through the gateway, on a virtual thread of its own.
+final class GatewayCall {
+    private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
+
+    // The thread, the parser and the free bytes of the responses.
+    private static final int CALL_BYTES = 12 << 10;
+
+    private static final V3Error CANCELLED = new V3Error(V3Error.Code.CANCELLED, "context canceled");
+
+    private final V3Port port;
+    private final Exchange exchange;
+    private final EndPoint endPoint;
+    private final Allowance memory;
+    private final RemoteClient client;
+    private final ClientDisconnect departure;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private GatewayCall(V3Port port, Exchange exchange) {
+        this.port = port;
+        this.exchange = exchange;
+        this.endPoint =
+                exchange.request().getConnectionMetaData().getConnection().getEndPoint();
+        this.memory = port.responseMemory();
+        HttpFields headers = exchange.request().getHeaders();
+        this.client = new RemoteClient(endPoint, true, name -> metadata(headers, name), memory, ended);
+        // Watches and locks wait for any time. SlowClientCheck disconnects clients that do not read.
+        exchange.request().addIdleTimeoutListener(_ -> false);
+        this.departure = ClientDisconnect.notice(exchange.request(), true, () -> {
+            endPoint.close();
+            ended.complete(null);
+        });
+    }
+
+    /// For the connection's thread.
+    static void start(V3Port port, String method, Exchange exchange) {
+        GatewayCall call = new GatewayCall(port, exchange);
+        Thread.startVirtualThread(() -> call.run(method));
+    }
+
+    private static @Nullable String metadata(HttpFields headers, String name) {
+        String value = headers.get("grpc-metadata-" + name);
+        return value != null || name.equals("token") ? value : headers.get(name);
+    }
+
+    private void run(String method) {
+        Throwable failure = null;
+        try (memory;
+                Reservation place = port.callBytes().reserve()) {
+            // Not in the constructor: the first one loads protobuf, which would stall the selector.
+            JsonResponses output = new JsonResponses(exchange.response());
+            V3Method<?, ?> served = port.calls().method(method);
+            boolean mayWait = served != null && PortCalls.mayWait(served);
+            if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)) {
+                serve(method, output);
+            } else {
+                respond(
+                        output,
+                        new V3Error(V3Error.Code.UNAVAILABLE, port.callBytes().refusal()));
+            }
+        } catch (IOException | InterruptedException e) {
+            failure = new EofException(e);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("{} failed", exchange.path(), e);
+            failure = e;
+        }
+        departure.cancel();
+        ended.complete(null);
+        if (failure == null) {
+            exchange.callback().succeeded();
+        } else {
+            exchange.callback().failed(failure);
+        }
+    }
+
+    private void serve(String name, JsonResponses output) throws IOException, InterruptedException {
+        PortCalls calls = port.calls();
+        JsonRequests input = new JsonRequests(exchange.body(), port.messageBytes());
+        switch (calls.method(name)) {
+            case null -> respond(output, new V3Error(V3Error.Code.UNIMPLEMENTED, "unknown method " + name));
+            case V3Method.Unary<?, ?> unary -> call(calls, unary, input, output);
+            case V3Method.Streaming<?, ?> streaming -> stream(calls, streaming, input, output);
+        }
+    }
+
+    // As in etcd, an empty body is an empty message, and whatever follows the message is ignored.
+    private <Q extends Message, A extends Message> void call(
+            PortCalls calls, V3Method.Unary<Q, A> method, JsonRequests input, JsonResponses output) throws IOException {
+        Result<Q> parsed = input.next(method.request());
+        CompletableFuture<Result<A>> result = (parsed == null ? Result.of(method.request()) : parsed)
+                .then(request -> calls.call(method, request, client));
+        // Waits even after a disconnect, so that the body counts against its budget until the API has dropped it.
+        switch (result.join()) {
+            case Result.Ok<A> ok -> {
+                departure.cancel();
+                output.respond(ok.value());
+            }
+            case Result.Failed<A> failed -> respond(output, failed.error());
+        }
+    }
+
+    private <Q extends Message, A extends Message> void stream(
+            PortCalls calls, V3Method.Streaming<Q, A> method, JsonRequests input, JsonResponses output)
+            throws IOException, InterruptedException {
+        boolean bidirectional = PortCalls.isBidirectional(method);
+        Queue<Q> first = new ArrayDeque<>(1);
+        switch (input.next(method.request())) {
+            case null -> first.addAll(bidirectional ? List.of() : List.of(method.request()));
+            case Result.Ok<Q> ok -> first.add(ok.value());
+            case Result.Failed<Q> failed -> {
+                respond(output, failed.error());
+                return;
+            }
+        }
+        GatewayStream<A> stream = new GatewayStream<>(memory);
+        var _ = ended.thenRun(() -> stream.fail(CANCELLED));
+        V3Error error = stream.run(
+                calls.open(method, stream, client),
+                () -> {
+                    if (!first.isEmpty() || !bidirectional) {
+                        return Optional.ofNullable(first.poll());
+                    }
+                    // As in etcd, a malformed later message only ends the input.
+                    return input.next(method.request()) instanceof Result.Ok<Q> ok
+                            ? Optional.of(ok.value())
+                            : Optional.empty();
+                },
+                output);
+        departure.cancel();
+        output.endStream(error);
+    }
+
+    private void respond(JsonResponses output, V3Error error) throws IOException {
+        departure.cancel();
+        output.respond(error);
+    }
+}

@@ -1,0 +1,121 @@
+package io.muster.api.v3.lease;
+
+import com.google.protobuf.Message;
+import io.micrometer.core.instrument.Counter;
+import io.muster.api.v3.call.V3Context;
+import io.muster.consensus.MemberRole;
+import io.muster.consensus.RaftStatus;
+import io.muster.grpc.log.LeaseCommand;
+import io.muster.grpc.log.LeaseTimeLeft;
+import io.muster.grpc.log.V3Command;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/// Notices outages on every member, and reports expired leases and checkpoints on the leader.
+final class LeaseExpiry {
+    private static final int REPORTS_AT_ONCE = 1000;
+
+    // A longer time between two ticks means that the process was paused.
+    private static final long PAUSE_MILLIS = 2000;
+
+    private final V3Context context;
+    private final LeaseTimers timers;
+    private final LongSupplier clock;
+    private final Counter expired;
+
+    // The term and the time of the last tick at which the member had a leader.
+    private long term;
+    private long servedMillis;
+    private boolean interrupted;
+
+    private volatile boolean underWay;
+    private volatile boolean writesFail;
+
+    LeaseExpiry(V3Context context, LeaseTimers timers, LongSupplier clock) {
+        this.context = context;
+        this.timers = timers;
+        this.clock = clock;
+        this.expired = Counter.builder("etcd.debugging.server.lease.expired")
+                .description("leases that expired while this member was the leader")
+                .register(context.meters());
+        this.servedMillis = clock.getAsLong();
+    }
+
+    void tick() {
+        RaftStatus status = context.member().status();
+        boolean leads = status.role() == MemberRole.LEADER;
+        if (status.leaderId() == 0 || (leads && writesFail)) {
+            interrupted = true;
+            if (leads && !underWay) {
+                probe();
+            }
+            return;
+        }
+        long now = clock.getAsLong();
+        // A follower that has just started does not know whether there was an outage.
+        boolean knows = term != 0 || leads;
+        if (knows && (interrupted || status.term() != term || now - servedMillis > PAUSE_MILLIS)) {
+            timers.resume(now, now - servedMillis);
+        }
+        interrupted = false;
+        term = status.term();
+        servedMillis = now;
+        if (leads && !underWay) {
+            List<LeaseTimeLeft> due = timers.due(now, REPORTS_AT_ONCE);
+            if (!due.isEmpty()) {
+                report(due, term);
+            }
+        }
+    }
+
+    // A deposed leader's clients cannot send keepalives, so a quorum must first confirm that it still leads.
+    private void report(List<LeaseTimeLeft> due, long inTerm) {
+        underWay = true;
+        var _ = context.log()
+                .linearize()
+                .thenCompose(confirmed -> {
+                    if (!(confirmed instanceof Result.Ok)
+                            || !context.isLeader()
+                            || context.member().status().term() != inTerm) {
+                        writesFail = confirmed instanceof Result.Failed;
+                        return CompletableFuture.allOf();
+                    }
+                    return CompletableFuture.allOf(
+                            due.stream().map(this::report).toArray(CompletableFuture<?>[]::new));
+                })
+                .whenComplete((_, _) -> underWay = false);
+    }
+
+    private CompletableFuture<Void> report(LeaseTimeLeft report) {
+        return propose(report).thenAccept(result -> {
+            if (!isApplied(result)) {
+                writesFail = true;
+            } else if (report.getRemainingTtl() == 0 || result instanceof Result.Failed) {
+                timers.remove(report.getId(), report.getStamp());
+                expired.increment(result instanceof Result.Ok ? 1 : 0);
+            }
+        });
+    }
+
+    // While writes fail, for example on a full disk, keepalives fail too. No lease has ID 0.
+    private void probe() {
+        underWay = true;
+        var _ = propose(LeaseTimeLeft.getDefaultInstance()).thenAccept(result -> {
+            writesFail = !isApplied(result);
+            underWay = false;
+        });
+    }
+
+    private CompletableFuture<Result<Message>> propose(LeaseTimeLeft report) {
+        var command = V3Command.newBuilder().setLease(LeaseCommand.newBuilder().setTimeLeft(report));
+        return context.propose(command, V3Context.MEMBER, Message.class);
+    }
+
+    private static boolean isApplied(Result<Message> result) {
+        return !(result instanceof Result.Failed<Message> failed)
+                || failed.error().equals(V3Error.LEASE_NOT_FOUND);
+    }
+}

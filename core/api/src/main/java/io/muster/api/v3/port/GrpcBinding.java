@@ -1,0 +1,137 @@
+package io.muster.api.v3.port;
+
+import com.google.protobuf.Message;
+import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Requests;
+import io.muster.api.v3.call.V3Responses;
+import io.muster.common.admission.Audience;
+import io.muster.grpc.ClientPolicy;
+import io.muster.grpc.Code;
+import io.muster.grpc.Entrance;
+import io.muster.grpc.GrpcCaller;
+import io.muster.grpc.GrpcPort;
+import io.muster.grpc.GrpcReply;
+import io.muster.grpc.Method;
+import io.muster.grpc.Refusal;
+import io.muster.grpc.Services;
+import io.muster.grpc.Stream;
+import io.muster.http.server.PortUsage;
+import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.concurrent.CompletionStage;
+
+/// Serves the v3 methods by gRPC.
+final class GrpcBinding {
+    /// The largest metadata of a call: room for any token.
+    static final int HEADER_BYTES = 64 << 10;
+
+    private static final Entrance.Entry ADMITTED = new Entrance.Entry.Admitted(_ -> {});
+
+    private GrpcBinding() {}
+
+    /// A server that starts with its first connection.
+    static GrpcPort port(V3Port port) {
+        V3Settings.Keepalive keepalive = port.settings().keepalive();
+        GrpcPort.Limits limits = new GrpcPort.Limits(
+                HEADER_BYTES,
+                port.messageBytes(),
+                port.settings().maxConcurrentStreams(),
+                port.callBytes,
+                port.usage.v3BodyBytes,
+                port.usage.responseBytes,
+                port.largeResponseBytes,
+                port.usage.patience(),
+                port.usage::clientWasTooSlow,
+                new ClientPolicy(keepalive.minTime(), keepalive.interval(), keepalive.timeout(), false));
+        return new GrpcPort(() -> services(port.calls()), limits, entrance(port.usage));
+    }
+
+    /// Rejects the calls on connections beyond `--max-connections`.
+    static Entrance entrance(PortUsage usage) {
+        return (caller, _, _) -> usage.refusal(caller.connection())
+                .<Entrance.Entry>map(text -> new Entrance.Entry.Rejected(new Refusal(Code.UNAVAILABLE, text), true))
+                .orElse(ADMITTED);
+    }
+
+    private static Services services(PortCalls calls) {
+        Services services = new Services("unknown method");
+        calls.methods().forEach(method -> offer(method, calls, services));
+        return services;
+    }
+
+    private static <Q extends Message, A extends Message> void offer(
+            V3Method<Q, A> offered, PortCalls calls, Services services) {
+        Method<Q, A> method = new Method<>(offered.name(), offered.request(), offered.response());
+        if (PortCalls.mayWait(offered)) {
+            services.declareWaiting(offered.name());
+        }
+        switch (offered) {
+            case V3Method.Unary<Q, A> unary ->
+                services.single(
+                        method, Audience.V3_USERS, (request, caller) -> calls.call(unary, request, client(caller))
+                                .thenApply(GrpcBinding::reply));
+            case V3Method.Streaming<Q, A> streaming ->
+                services.stream(
+                        method,
+                        Audience.V3_USERS,
+                        (answers, caller) ->
+                                new Requests<>(calls.open(streaming, new Responses<>(answers), client(caller))));
+        }
+    }
+
+    private static RemoteClient client(GrpcCaller caller) {
+        return new RemoteClient(
+                caller.connection().getEndPoint(), false, caller.header(), caller.responseMemory(), caller.ended());
+    }
+
+    private static <A> GrpcReply<A> reply(Result<A> result) {
+        return switch (result) {
+            case Result.Ok<A> ok -> GrpcReply.of(ok.value());
+            case Result.Failed<A> failed -> new GrpcReply.Refused<>(refusal(failed.error()));
+        };
+    }
+
+    private static Refusal refusal(V3Error error) {
+        return new Refusal(Code.of(error.code().number()), error.text());
+    }
+
+    private record Requests<Q>(V3Requests<Q> requests) implements Stream<Q> {
+        @Override
+        public CompletionStage<Void> take(Q message) {
+            return requests.take(message);
+        }
+
+        @Override
+        public void halfClosed() {
+            requests.halfClosed();
+        }
+    }
+
+    private record Responses<A>(Stream.Answers<A> answers) implements V3Responses<A> {
+        @Override
+        public void send(A message) {
+            answers.send(message);
+        }
+
+        @Override
+        public boolean isReady() {
+            return answers.isReady();
+        }
+
+        @Override
+        public void onReady(Runnable task) {
+            answers.onReady(task);
+        }
+
+        @Override
+        public void complete() {
+            answers.finish(null);
+        }
+
+        @Override
+        public void fail(V3Error error) {
+            answers.finish(refusal(error));
+        }
+    }
+}

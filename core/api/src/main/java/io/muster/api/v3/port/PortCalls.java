@@ -1,0 +1,239 @@
+package io.muster.api.v3.port;
+
+import com.google.protobuf.Message;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.api.v3.call.V3Dispatcher;
+import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Requests;
+import io.muster.api.v3.call.V3Responses;
+import io.muster.grpc.MessageSize;
+import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.Inspector;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// The open calls of a client port, by gRPC or the gateway. It passes them to the dispatcher, counts them, and ends
+/// them when the port stops.
+public final class PortCalls {
+    // At a stop: the time for writes to commit, and then again for clients to take their last response.
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final V3Dispatcher dispatcher;
+    private final BooleanSupplier stopping;
+    private final CallMeters meters;
+    private final Map<String, V3Method<?, ?>> methods = new LinkedHashMap<>();
+    private final Set<Open> open = ConcurrentHashMap.newKeySet();
+
+    PortCalls(V3Dispatcher dispatcher, V3Settings settings, MeterRegistry registry, BooleanSupplier stopping) {
+        this.dispatcher = dispatcher;
+        this.stopping = stopping;
+        dispatcher.methods().forEach(method -> methods.put(method.name(), method));
+        this.meters = new CallMeters(methods.values(), settings.extensiveMetrics(), registry);
+    }
+
+    /// Whether the client of a method may send more than one message.
+    public static boolean isBidirectional(V3Method<?, ?> method) {
+        return method.name().equals("etcdserverpb.Watch/Watch")
+                || method.name().equals("etcdserverpb.Lease/LeaseKeepAlive");
+    }
+
+    /// Whether a call may stay open for any time.
+    public static boolean mayWait(V3Method<?, ?> method) {
+        return method instanceof V3Method.Streaming
+                || method.name().equals("v3lockpb.Lock/Lock")
+                || method.name().equals("v3electionpb.Election/Campaign");
+    }
+
+    public @Nullable V3Method<?, ?> method(String name) {
+        return methods.get(name);
+    }
+
+    /// Like [V3Dispatcher#call]. The client's memory covers the response.
+    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+            V3Method.Unary<Q, A> method, Q request, RemoteClient client) {
+        CompletableFuture<Result<A>> result = new CompletableFuture<>();
+        OpenUnary<A> call = new OpenUnary<>(meters.of(method), client, result);
+        if (call.begin()) {
+            call.counters.received(request);
+            var _ = dispatcher.call(method, request, client).thenAccept(call::respond);
+        }
+        return result;
+    }
+
+    /// Like [V3Dispatcher#inspect].
+    public <A> CompletableFuture<Result<A>> inspect(RemoteClient client, Function<Inspector, Result<A>> query) {
+        return stopping.getAsBoolean()
+                ? CompletableFuture.completedFuture(V3Error.STOPPED.result())
+                : dispatcher.inspect(client, query);
+    }
+
+    /// Like [V3Dispatcher#open].
+    public <Q extends Message, A extends Message> V3Requests<Q> open(
+            V3Method.Streaming<Q, A> method, V3Responses<A> responses, RemoteClient client) {
+        OpenStream<Q, A> call = new OpenStream<>(meters.of(method), client, responses);
+        if (call.begin()) {
+            call.requests = dispatcher.open(method, call, client);
+        }
+        return call;
+    }
+
+    Collection<V3Method<?, ?>> methods() {
+        return methods.values();
+    }
+
+    /// Ends streams at once, and the other calls after a moment. New calls must already be rejected.
+    void stop() {
+        open.stream().filter(call -> call instanceof OpenStream).forEach(call -> call.fail(V3Error.STOPPED));
+        awaitEnds();
+        open.forEach(call -> call.fail(V3Error.STOPPED));
+        awaitEnds();
+    }
+
+    private void awaitEnds() {
+        CompletableFuture.allOf(open.stream()
+                        .map(call -> call.client.ended().toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
+                .completeOnTimeout(null, GRACE.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private abstract class Open {
+        final CallMeters.OfMethod counters;
+        final RemoteClient client;
+
+        // gRPC's number for the status. A call that ends without one was cancelled.
+        volatile int status = V3Error.Code.CANCELLED.number();
+
+        Open(CallMeters.OfMethod counters, RemoteClient client) {
+            this.counters = counters;
+            this.client = client;
+        }
+
+        abstract void fail(V3Error error);
+
+        /// False if the port is stopping; the call has failed then.
+        final boolean begin() {
+            long begun = counters.started(client.apiVersion());
+            open.add(this);
+            var _ = client.ended().thenRun(() -> {
+                open.remove(this);
+                counters.handled(status, begun);
+            });
+            if (stopping.getAsBoolean()) {
+                fail(V3Error.STOPPED);
+                return false;
+            }
+            return true;
+        }
+    }
+
+    private final class OpenUnary<A extends Message> extends Open {
+        // Null once it is complete: the call stays open until its client has read the response, and only the encoded
+        // bytes count against the budget.
+        private final AtomicReference<@Nullable CompletableFuture<Result<A>>> pending;
+
+        OpenUnary(CallMeters.OfMethod counters, RemoteClient client, CompletableFuture<Result<A>> result) {
+            super(counters, client);
+            this.pending = new AtomicReference<>(result);
+        }
+
+        void respond(Result<A> outcome) {
+            switch (outcome) {
+                case Result.Ok<A> ok -> {
+                    // The gateway keeps the objects until its client has read the response.
+                    V3Error noRoom = client.cover(
+                            client.viaGateway()
+                                    ? MessageSize.heapBytes(ok.value())
+                                    : ok.value().getSerializedSize());
+                    if (noRoom != null) {
+                        fail(noRoom);
+                        return;
+                    }
+                    CompletableFuture<Result<A>> result = pending.getAndSet(null);
+                    if (result != null) {
+                        status = 0;
+                        counters.sent(ok.value());
+                        result.complete(ok);
+                    }
+                }
+                case Result.Failed<A> failed -> fail(failed.error());
+            }
+        }
+
+        @Override
+        void fail(V3Error error) {
+            CompletableFuture<Result<A>> result = pending.getAndSet(null);
+            if (result != null) {
+                status = error.code().number();
+                result.complete(error.result());
+            }
+        }
+    }
+
+    private final class OpenStream<Q extends Message, A extends Message> extends Open
+            implements V3Responses<A>, V3Requests<Q> {
+        private final V3Responses<A> responses;
+        volatile @Nullable V3Requests<Q> requests;
+
+        OpenStream(CallMeters.OfMethod counters, RemoteClient client, V3Responses<A> responses) {
+            super(counters, client);
+            this.responses = responses;
+        }
+
+        @Override
+        public CompletionStage<Void> take(Q message) {
+            counters.received(message);
+            V3Requests<Q> handler = requests;
+            return handler == null ? CompletableFuture.completedFuture(null) : handler.take(message);
+        }
+
+        @Override
+        public void halfClosed() {
+            V3Requests<Q> handler = requests;
+            if (handler != null) {
+                handler.halfClosed();
+            }
+        }
+
+        @Override
+        public void send(A message) {
+            counters.sent(message);
+            responses.send(message);
+        }
+
+        @Override
+        public boolean isReady() {
+            return responses.isReady();
+        }
+
+        @Override
+        public void onReady(Runnable task) {
+            responses.onReady(task);
+        }
+
+        @Override
+        public void complete() {
+            status = 0;
+            responses.complete();
+        }
+
+        @Override
+        public void fail(V3Error error) {
+            status = error.code().number();
+            responses.fail(error);
+        }
+    }
+}

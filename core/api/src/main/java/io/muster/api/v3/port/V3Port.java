@@ -1,0 +1,140 @@
+package io.muster.api.v3.port;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.api.v3.call.V3Dispatcher;
+import io.muster.common.admission.Allowance;
+import io.muster.common.admission.Budget;
+import io.muster.grpc.GrpcPort;
+import io.muster.http.server.Http2Service;
+import io.muster.http.server.Limit;
+import io.muster.http.server.PortUsage;
+import io.muster.member.v3.V3Settings;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.jspecify.annotations.Nullable;
+
+/// The v3 side of a member's client port. It loads and starts nothing before its first client.
+public final class V3Port implements Http2Service, AutoCloseable {
+    // As in etcd: up to this much beyond --max-request-bytes, the error is "request is too large".
+    private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
+
+    // The objects of Netty and gRPC for one connection.
+    private static final int CONNECTION_BYTES = 8 << 10;
+
+    // The parts of the heap for connections, open calls and large responses.
+    private static final int CONNECTION_SHARE = 4;
+    private static final int CALL_SHARE = 5;
+    private static final int LARGE_RESPONSE_SHARE = 4;
+
+    private final Source source;
+    private final MeterRegistry meters;
+    private final Object starting = new Object();
+    private volatile @Nullable PortCalls calls;
+    private volatile boolean stopping;
+    final PortUsage usage;
+    final Limit connectionBytes;
+    final Limit callBytes;
+    final Limit largeResponseBytes;
+
+    // Guarded by this.
+    private @Nullable GrpcPort grpc;
+
+    /// The API behind the port.
+    ///
+    /// @param dispatcher called at the first use, on a thread that may wait
+    public record Source(V3Settings settings, Supplier<V3Dispatcher> dispatcher) {}
+
+    public V3Port(Source source, PortUsage usage, MeterRegistry meters) {
+        this.source = source;
+        this.usage = usage;
+        this.meters = meters;
+        this.connectionBytes = shareOfHeap("grpc-connection-bytes", "gRPC connections", CONNECTION_SHARE, meters);
+        this.callBytes = shareOfHeap("grpc-call-bytes", "open v3 calls", CALL_SHARE, meters);
+        this.largeResponseBytes = shareOfHeap(
+                "large-response-bytes",
+                "large v3 responses (request fewer keys at once, or enlarge the heap)",
+                LARGE_RESPONSE_SHARE,
+                meters);
+    }
+
+    public V3Settings settings() {
+        return source.settings();
+    }
+
+    /// The largest message that reaches the API.
+    public int messageBytes() {
+        return (int) Math.min(Integer.MAX_VALUE, (long) settings().maxRequestBytes() + MESSAGE_OVERHEAD_BYTES);
+    }
+
+    /// The budget for the fixed cost of open calls.
+    public Budget callBytes() {
+        return callBytes;
+    }
+
+    /// An empty allowance for the responses of one call.
+    public Allowance responseMemory() {
+        return new Allowance(usage.responseBytes, largeResponseBytes);
+    }
+
+    /// The way into the API. The first call takes a moment, so it must not run on a selector's thread.
+    public PortCalls calls() {
+        PortCalls known = calls;
+        if (known != null) {
+            return known;
+        }
+        synchronized (starting) {
+            known = calls;
+            if (known == null) {
+                known = new PortCalls(source.dispatcher().get(), settings(), meters, () -> stopping);
+                calls = known;
+            }
+            return known;
+        }
+    }
+
+    @Override
+    public synchronized AbstractConnection connect(EndPoint endPoint, Executor executor) {
+        if (grpc == null) {
+            grpc = GrpcBinding.port(this);
+        }
+        if (!connectionBytes.enter(CONNECTION_BYTES)) {
+            return new ClosingConnection(endPoint, executor);
+        }
+        AbstractConnection connection = grpc.connect(endPoint, executor);
+        connection.addEventListener(new Connection.Listener() {
+            @Override
+            public void onClosed(Connection closed) {
+                connectionBytes.leave(CONNECTION_BYTES);
+            }
+        });
+        return connection;
+    }
+
+    /// Ends all calls so that their clients fail over. The connections must still be open.
+    @Override
+    public void close() {
+        stopping = true;
+        GrpcPort server;
+        synchronized (this) {
+            server = grpc;
+        }
+        if (server != null) {
+            server.drain();
+        }
+        PortCalls started = calls;
+        if (started != null) {
+            started.stop();
+        }
+        if (server != null) {
+            server.close();
+        }
+    }
+
+    private static Limit shareOfHeap(String label, String use, int share, MeterRegistry meters) {
+        long bytes = Runtime.getRuntime().maxMemory() / share;
+        return new Limit(label, "its limit of " + bytes + " bytes for " + use, bytes, meters);
+    }
+}

@@ -1,0 +1,102 @@
+package io.muster.api.v3.recipes;
+
+import io.muster.api.v3.call.V3Call;
+import io.muster.api.v3.call.V3Responses;
+import io.muster.api.v3.watch.V3WatchService;
+import io.muster.grpc.v3.Event;
+import io.muster.grpc.v3.WatchCreateRequest;
+import io.muster.grpc.v3.WatchResponse;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Lets one call wait for events, any number of times, until the call ends.
+final class EventWaits {
+    static final V3Error CANCELLED = new V3Error(V3Error.Code.CANCELLED, "context canceled");
+
+    private final V3WatchService watches;
+    private final V3Call call;
+    private final @Nullable V3Responses<?> stream;
+    private volatile boolean ended;
+    private volatile CompletableFuture<Result<Boolean>> current = new CompletableFuture<>();
+
+    /// @param stream of a streaming call, which gets events only as fast as its client reads
+    EventWaits(V3WatchService watches, V3Call call, @Nullable V3Responses<?> stream) {
+        this.watches = watches;
+        this.call = call;
+        this.stream = stream;
+        var _ = call.client().ended().whenComplete((_, _) -> {
+            ended = true;
+            current.complete(CANCELLED.result());
+        });
+    }
+
+    boolean hasEnded() {
+        return ended;
+    }
+
+    /// Passes events to `isLast` until it accepts one.
+    ///
+    /// @return false if a compaction or a change of permissions came first; the caller has to read again in any
+    /// case
+    CompletableFuture<Result<Boolean>> await(List<WatchCreateRequest> requests, Predicate<Event> isLast) {
+        CompletableFuture<Result<Boolean>> done = new CompletableFuture<>();
+        current = done;
+        if (ended) {
+            done.complete(CANCELLED.result());
+        } else {
+            boolean requiresLeader = stream != null && call.client().requiresLeader();
+            watches.follow(requests, call.identity(), requiresLeader, new Receiver(isLast, done), done);
+        }
+        return done;
+    }
+
+    private final class Receiver implements V3Responses<WatchResponse> {
+        private final Predicate<Event> isLast;
+        private final CompletableFuture<Result<Boolean>> done;
+
+        Receiver(Predicate<Event> isLast, CompletableFuture<Result<Boolean>> done) {
+            this.isLast = isLast;
+            this.done = done;
+        }
+
+        @Override
+        public void send(WatchResponse response) {
+            if (response.getCanceled() && response.getCreated()) {
+                fail(new V3Error(V3Error.Code.UNKNOWN, response.getCancelReason()));
+            } else if (response.getCanceled()) {
+                complete();
+            }
+            for (Event event : response.getEventsList()) {
+                if (!done.isDone() && isLast.test(event)) {
+                    done.complete(Result.of(true));
+                }
+            }
+        }
+
+        @Override
+        public boolean isReady() {
+            return stream == null || stream.isReady();
+        }
+
+        @Override
+        public void onReady(Runnable task) {
+            if (stream != null) {
+                stream.onReady(task);
+            }
+        }
+
+        @Override
+        public void complete() {
+            done.complete(Result.of(false));
+        }
+
+        @Override
+        public void fail(V3Error error) {
+            done.complete(error.result());
+        }
+    }
+}

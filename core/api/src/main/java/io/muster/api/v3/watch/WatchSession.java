@@ -1,0 +1,312 @@
+package io.muster.api.v3.watch;
+
+import com.google.protobuf.ByteString;
+import io.muster.api.v3.call.V3Context;
+import io.muster.api.v3.call.V3Responses;
+import io.muster.grpc.log.Identity;
+import io.muster.grpc.v3.Event;
+import io.muster.grpc.v3.ResponseHeader;
+import io.muster.grpc.v3.WatchCreateRequest;
+import io.muster.grpc.v3.WatchResponse;
+import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.V3Error;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SequencedSet;
+import org.jspecify.annotations.Nullable;
+
+/// One watch stream and its watches. Only the [WatchLoop] calls it.
+final class WatchSession {
+    /// The watch ID of a response for the whole stream, and of a refusal.
+    private static final long NO_WATCH = -1;
+
+    private static final ByteString SMALLEST_KEY = ByteString.copyFrom(new byte[1]);
+
+    private static final int MAX_COMPACTED_IDS = 64;
+
+    private final V3Context context;
+    private final WatchLoop loop;
+    private final WatchUsage usage;
+    private final boolean requiresLeader;
+    private final V3Responses<WatchResponse> responses;
+    private final WatchOutbox outbox;
+    private final Map<Long, V3Watch> watches = new LinkedHashMap<>();
+    private final WatchBacklog backlog;
+
+    /// Watches that compaction has ended. As in etcd, cancelling one of them still has a response.
+    private final SequencedSet<Long> compactedIds = new LinkedHashSet<>();
+
+    private final long notifyNanos;
+    private long notifyAt;
+    private long nextId;
+    private long weight;
+    private boolean closed;
+
+    /// The lowest revision that answers the waiting progress request; 0 if there is none.
+    private long progressWanted;
+
+    WatchSession(V3Context context, WatchLoop loop, V3Responses<WatchResponse> responses, boolean requiresLeader) {
+        this.context = context;
+        this.loop = loop;
+        this.usage = loop.usage();
+        this.responses = responses;
+        this.requiresLeader = requiresLeader;
+        this.outbox = new WatchOutbox(responses, usage, context.settings().maxRequestBytes());
+        this.backlog = new WatchBacklog(context, loop, this, outbox);
+        Duration interval = context.settings().progressNotifyInterval();
+        long nanos = (interval.isPositive() ? interval : V3Settings.DEFAULT.progressNotifyInterval()).toNanos();
+        // The jitter spreads the notifications of clients that connected together.
+        this.notifyNanos = nanos + Math.floorMod(context.scheduler().random(), nanos / 10 + 1);
+        this.notifyAt = context.scheduler().nanoTime() + notifyNanos;
+    }
+
+    void create(WatchCreateRequest request, Identity identity) {
+        if (closed) {
+            return;
+        }
+        KeyRange range =
+                KeyRange.of(request.getKey().isEmpty() ? SMALLEST_KEY : request.getKey(), request.getRangeEnd());
+        String refusal = admit(request, identity, range);
+        if (refusal != null) {
+            refuse(refusal);
+            return;
+        }
+        long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
+        long revision = context.log().state().revision();
+        long start = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
+        V3Watch watch = new V3Watch(this, id, range, identity, request, start);
+        watches.put(id, watch);
+        weight += WatchUsage.weight(range);
+        usage.watches.incrementAndGet();
+        loop.live().add(watch);
+        outbox.send(response(id, revision).setCreated(true).build());
+        if (start <= loop.live().revision()) {
+            backlog.add(watch, start);
+        }
+    }
+
+    /// Answers a create request of a client that was not admitted.
+    void refuse(V3Error error) {
+        if (error.code() == V3Error.Code.UNAVAILABLE) {
+            // Clients retry a stream, but not a refused watch.
+            fail(error);
+        } else if (!error.equals(V3Error.INVALID_TOKEN) && !error.equals(V3Error.AUTH_OLD_REVISION)) {
+            refuse(reason(error));
+        } else if (watches.isEmpty()) {
+            // jetcd does not log in again after the other error.
+            refuse(reason(V3Error.INVALID_TOKEN));
+        } else {
+            // A stream cannot get a new token, and Go's client keeps it for as long as it has watches.
+            demandNewStream(error);
+        }
+    }
+
+    /// A client's cancel request. An unknown ID has no response, as in etcd.
+    void cancel(long id) {
+        V3Watch watch = watches.get(id);
+        if (watch != null) {
+            end(watch, response(id));
+            answerProgress();
+        } else if (compactedIds.remove(id)) {
+            outbox.send(response(id).setCanceled(true).build());
+        }
+    }
+
+    void cancel(V3Watch watch, V3Error error) {
+        end(watch, response(watch.id).setCancelReason(reason(error)));
+    }
+
+    void compacted(V3Watch watch, long compactRevision) {
+        if (watch.lagging) {
+            compactedIds.add(watch.id);
+            if (compactedIds.size() > MAX_COMPACTED_IDS) {
+                compactedIds.removeFirst();
+            }
+            // No revision in the header, as in etcd: there is none to resume from.
+            end(watch, response(watch.id, 0).setCompactRevision(compactRevision));
+        }
+    }
+
+    /// Ends the stream if a watch has lost its permission.
+    void checkAccess() {
+        List.copyOf(watches.values()).forEach(this::checkAccess);
+    }
+
+    /// Ends the stream if the watch has lost its permission. Call it between reading events and sending them, so that
+    /// the permissions are at least as new as the events.
+    ///
+    /// @return whether it continues
+    boolean checkAccess(V3Watch watch) {
+        V3Error denied = context.checkRead(watch.identity, watch.range);
+        if (denied != null) {
+            demandNewStream(denied);
+        }
+        return denied == null;
+    }
+
+    void requestProgress() {
+        progressWanted = context.log().state().revision();
+        answerProgress();
+    }
+
+    /// Answers a waiting progress request if all watches are at the same revision.
+    void answerProgress() {
+        if (progressWanted == 0 || closed || !backlog.isEmpty()) {
+            return;
+        }
+        checkAccess();
+        long revision = loop.live().revision();
+        long newest = context.log().state().revision();
+        boolean reached = revision >= progressWanted;
+        for (V3Watch watch : watches.values()) {
+            if (!watch.isAt(newest)) {
+                // It starts in the future. The request is dropped, as in etcd, and the client asks again.
+                progressWanted = 0;
+                return;
+            }
+            reached &= watch.isAt(revision);
+        }
+        if (reached) {
+            progressWanted = 0;
+            outbox.send(response(NO_WATCH, revision).build());
+        } else {
+            loop.awaitProgress(this);
+        }
+    }
+
+    /// @param leaderLost whether the member has been without a leader for longer than an election takes
+    void tick(long now, boolean leaderLost) {
+        if (leaderLost && requiresLeader) {
+            fail(V3Error.NO_LEADER);
+        }
+        if (now - notifyAt < 0) {
+            return;
+        }
+        notifyAt = now + notifyNanos;
+        checkAccess();
+        long revision = loop.live().revision();
+        for (V3Watch watch : watches.values()) {
+            if (watch.progressNotify && watch.idle && watch.isAt(revision) && outbox.hasRoom()) {
+                outbox.send(response(watch.id, revision).build());
+            }
+            watch.idle = true;
+        }
+    }
+
+    /// Sends new events of a synced watch, or lets it lag if the client is too slow.
+    void offer(V3Watch watch, List<Event> candidates, ResponseHeader header) {
+        List<Event> events = watch.select(candidates);
+        if (events.isEmpty()) {
+            return;
+        }
+        // A watch without permission is ended from the backlog, because the caller iterates over the watches.
+        if (outbox.hasRoom() && context.checkRead(watch.identity, watch.range) == null) {
+            outbox.sendEvents(watch, events, header, false);
+        } else {
+            backlog.add(watch, V3Watch.revision(events.getFirst()));
+        }
+    }
+
+    WatchBacklog backlog() {
+        return backlog;
+    }
+
+    WatchOutbox outbox() {
+        return outbox;
+    }
+
+    void fail(V3Error error) {
+        if (!closed) {
+            close();
+            responses.fail(error);
+        }
+    }
+
+    void close() {
+        closed = true;
+        outbox.close();
+        List.copyOf(watches.values()).forEach(watch -> end(watch, WatchResponse.newBuilder()));
+        loop.closed(this);
+    }
+
+    /// Takes the watch's share of the member's limit.
+    ///
+    /// @return the reason if the watch is refused
+    private @Nullable String admit(WatchCreateRequest request, Identity identity, KeyRange range) {
+        V3Error denied = context.checkRead(identity, range);
+        if (denied != null) {
+            return reason(denied);
+        }
+        if (request.getStartRevision() < 0) {
+            return V3Error.COMPACTED.text();
+        }
+        if (range.isEmpty()) {
+            return "mvcc: watcher range is empty";
+        }
+        if (request.getWatchId() == NO_WATCH) {
+            return "watch ID -1 is reserved for the whole stream; use another ID, or 0 to let the server choose";
+        }
+        if (request.getWatchId() != 0 && watches.containsKey(request.getWatchId())) {
+            return "mvcc: duplicate watch ID provided on the WatchStream";
+        }
+        if (weight + WatchUsage.weight(range) > usage.perStream) {
+            return "this stream has reached its limit of " + usage.perStream
+                    + " v3 watches; cancel some, or give the server a larger heap";
+        }
+        return usage.member.enter(WatchUsage.weight(range)) ? null : usage.member.refusal();
+    }
+
+    /// Clients resume their watches on a new stream, with a new token. Patroni would not notice a cancelled watch.
+    private void demandNewStream(V3Error cause) {
+        fail(new V3Error(
+                V3Error.Code.UNAVAILABLE, "open a new watch stream with current credentials: " + cause.text()));
+    }
+
+    private long freeId() {
+        while (watches.containsKey(nextId)) {
+            nextId++;
+        }
+        return nextId++;
+    }
+
+    private void refuse(String reason) {
+        outbox.send(response(NO_WATCH)
+                .setCreated(true)
+                .setCanceled(true)
+                .setCancelReason(reason)
+                .build());
+    }
+
+    /// Ends a watch, unless it has ended already.
+    private void end(V3Watch watch, WatchResponse.Builder response) {
+        if (watches.remove(watch.id, watch)) {
+            backlog.remove(watch, () -> outbox.send(response.setCanceled(true).build()));
+            loop.live().remove(watch);
+            weight -= WatchUsage.weight(watch.range);
+            usage.member.leave(WatchUsage.weight(watch.range));
+            usage.watches.decrementAndGet();
+        }
+    }
+
+    private WatchResponse.Builder response(long id) {
+        return response(id, context.log().state().revision());
+    }
+
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(context.header(revision)).setWatchId(id);
+    }
+
+    /// An error as Go prints it. Clients compare this text to decide whether to authenticate again.
+    private static String reason(V3Error error) {
+        StringBuilder code = new StringBuilder();
+        for (String word : error.code().name().split("_", -1)) {
+            code.append(word.charAt(0)).append(word.substring(1).toLowerCase(Locale.ROOT));
+        }
+        return "rpc error: code = " + code + " desc = " + error.text();
+    }
+}

@@ -1,0 +1,67 @@
+package io.muster.api.v3.watch;
+
+import com.google.protobuf.ByteString;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.admission.Budget;
+import io.muster.http.server.Limit;
+import io.muster.mvcc.api.KeyRange;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// What the watches of a member use: their limits, which follow from the heap, and their metrics.
+final class WatchUsage {
+    /// The heap that a watch with short keys takes at most.
+    private static final int WATCH_BYTES = 1024;
+
+    /// The bytes of `key` and `range_end` that fit into [#WATCH_BYTES], which holds them twice.
+    private static final int KEY_BYTES = 256;
+
+    final AtomicLong streams;
+    final AtomicLong watches;
+    final AtomicLong lagging;
+    final AtomicLong sentEvents;
+    final AtomicLong queuedEvents;
+
+    /// Watches; see [#weight].
+    final Budget member;
+
+    /// Half of the member's limit, so that one client cannot take all.
+    final long perStream;
+
+    /// The limit of [#queuedBytes], and that of the revisions that wait for the loop.
+    final long maxQueuedBytes;
+
+    /// The limit of one revision's events for a watch that does not allow fragments.
+    final long maxRevisionBytes;
+
+    /// The responses that wait for their clients, on all streams.
+    long queuedBytes;
+
+    WatchUsage(long heapBytes, MeterRegistry meters) {
+        long most = heapBytes / 4 / WATCH_BYTES;
+        member = new Limit("v3-watches", "its limit of " + most + " v3 watches", most, meters);
+        perStream = most / 2;
+        maxQueuedBytes = Math.min(heapBytes / 32, 64 << 20);
+        maxRevisionBytes = Math.min(heapBytes / 8, 1 << 30);
+        streams = gauge("watch_stream_total", "Open watch streams.", meters);
+        watches = gauge("watcher_total", "Watches on all streams.", meters);
+        lagging = gauge("slow_watcher_total", "Watches that are behind the store.", meters);
+        sentEvents = gauge("events_total", "Events sent to watches.", meters);
+        queuedEvents = gauge("pending_events_total", "Events that wait for their clients.", meters);
+    }
+
+    /// How many watches one counts as: more than one if its keys are long.
+    static long weight(KeyRange range) {
+        ByteString end = range.end();
+        return 1 + (range.start().size() + (end == null ? 0L : end.size())) / KEY_BYTES;
+    }
+
+    private static AtomicLong gauge(String name, String help, MeterRegistry meters) {
+        AtomicLong value = new AtomicLong();
+        Gauge.builder("etcd_debugging_mvcc_" + name, value, AtomicLong::get)
+                .description(help)
+                .strongReference(true)
+                .register(meters);
+        return value;
+    }
+}

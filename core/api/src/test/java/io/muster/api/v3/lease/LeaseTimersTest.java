@@ -1,0 +1,84 @@
+package io.muster.api.v3.lease;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.grpc.log.LeaseTimeLeft;
+import io.muster.grpc.log.StoredLease;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LeaseTimersTest {
+    private final LeaseTimers timers = new LeaseTimers();
+
+    @Test
+    void leaseIsDueAfterItsTtlAndNotBefore() {
+        timers.start(lease(1, 10), 5_000, true);
+
+        assertEquals(List.of(), timers.due(14_999, 10));
+        assertEquals(List.of(report(1, 0)), timers.due(15_000, 10));
+    }
+
+    @Test
+    void keepaliveReplacesTheTimer() {
+        timers.start(lease(1, 10), 0, true);
+        timers.start(lease(2, 10), 9_000, true);
+        timers.remove(7, 1);
+
+        assertEquals(List.of(), timers.due(18_999, 10));
+        assertEquals(List.of(report(2, 0)), timers.due(19_000, 10));
+    }
+
+    @Test
+    void newLeaderGivesTheWholeTtlAgain() {
+        timers.start(lease(1, 10), 0, true);
+        timers.resume(12_000, 3_000);
+
+        assertEquals(List.of(), timers.due(21_999, 10));
+    }
+
+    // etcd's issue 13508
+    @Test
+    void repeatedLeaderChangesDoNotKeepALeaseForEver() {
+        timers.start(lease(1, 10), 0, true);
+        long now = 0;
+        while (timers.due(now, 10).isEmpty() && now < 100_000) {
+            now += 3_000;
+            timers.resume(now, 1_000);
+        }
+
+        assertEquals(18_000, now);
+    }
+
+    @Test
+    void longLeaseContinuesFromItsCheckpointAfterARestart() {
+        timers.start(lease(1, 3600), 0, true);
+        timers.resume(100_000, 1_000);
+        assertEquals(List.of(report(1, 3400)), timers.due(LeaseTimers.CHECKPOINT_MILLIS, 10));
+
+        var restarted = new LeaseTimers();
+        StoredLease stored = lease(2, 3600).toBuilder().setRemainingTtl(3400).build();
+        restarted.start(stored, 0, false);
+        restarted.resume(0, 0);
+
+        assertEquals(3399, restarted.remaining(stored, 500, 0));
+    }
+
+    @Test
+    void restartedFollowerEstimatesTheTimeLeft() {
+        timers.start(lease(1, 60), 0, false);
+
+        assertEquals(20, timers.remaining(lease(1, 60), 1_000, 40_000));
+    }
+
+    private static StoredLease lease(long stamp, long ttl) {
+        return StoredLease.newBuilder().setId(7).setStamp(stamp).setTtl(ttl).build();
+    }
+
+    private static LeaseTimeLeft report(long stamp, long remaining) {
+        return LeaseTimeLeft.newBuilder()
+                .setId(7)
+                .setStamp(stamp)
+                .setRemainingTtl(remaining)
+                .build();
+    }
+}

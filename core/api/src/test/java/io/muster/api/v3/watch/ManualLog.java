@@ -1,0 +1,108 @@
+package io.muster.api.v3.watch;
+
+import com.google.protobuf.Message;
+import io.muster.grpc.log.V3Command;
+import io.muster.member.v3.V3Log;
+import io.muster.mvcc.Applied;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.MvccStore;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.DamagedStoreException;
+import io.muster.mvcc.backend.MemoryBackend;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// A real store in memory, without Raft: commands are applied in the caller.
+public final class ManualLog implements V3Log {
+    private final MvccStore store = new MvccStore(new MemoryBackend());
+    private final List<Listener> listeners = new ArrayList<>();
+    private boolean silent;
+
+    /// Whether the member has a leader.
+    public boolean hasLeader = true;
+
+    /// How many of the next views fail.
+    public int brokenViews;
+
+    /// The number of views so far.
+    public int views;
+
+    /// Makes changes that the listeners learn of only as a snapshot.
+    public void bySnapshot(Runnable changes) {
+        silent = true;
+        changes.run();
+        silent = false;
+        listeners.forEach(listener -> listener.replaced(state()));
+    }
+
+    @Override
+    public CompletableFuture<Result<Message>> propose(V3Command command) {
+        Applied applied = store.apply(store.appliedIndex() + 1, now(), List.of(command));
+        if (!silent) {
+            listeners.forEach(listener -> listener.applied(applied.revisions(), state()));
+        }
+        return CompletableFuture.completedFuture(applied.results().getFirst());
+    }
+
+    @Override
+    public CompletableFuture<Result<MvccState>> linearize() {
+        return hasLeader ? caughtUp() : CompletableFuture.completedFuture(V3Error.TIMEOUT.result());
+    }
+
+    @Override
+    public CompletableFuture<Result<MvccState>> caughtUp() {
+        return CompletableFuture.completedFuture(Result.of(state()));
+    }
+
+    @Override
+    public MvccState state() {
+        return store.state();
+    }
+
+    @Override
+    public MvccView view() {
+        if (brokenViews > 0) {
+            brokenViews--;
+            throw new IllegalStateException("the store is closed");
+        }
+        views++;
+        return store.view();
+    }
+
+    @Override
+    public void halt(DamagedStoreException damage) {
+        throw damage;
+    }
+
+    @Override
+    public void subscribe(Listener listener) {
+        listeners.add(listener);
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.EPOCH;
+    }
+
+    @Override
+    public CompletableFuture<Void> purged() {
+        for (boolean more = true; more; ) {
+            more = store.purge();
+        }
+        return CompletableFuture.allOf();
+    }
+
+    @Override
+    public CompletableFuture<Result<Long>> defragment() {
+        return CompletableFuture.completedFuture(Result.of(0L));
+    }
+
+    @Override
+    public long diskBytes() {
+        return 0;
+    }
+}

@@ -1,0 +1,339 @@
+package io.muster.consensus;
+
+import io.microraft.model.log.LogEntry;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.InstallSnapshotResponse;
+import io.microraft.model.message.RaftMessage;
+import io.muster.common.os.Reason;
+import io.muster.storage.DamagedSnapshot;
+import io.muster.storage.LogRecord;
+import io.muster.storage.Snapshot;
+import io.muster.storage.Storage;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// What a leader sends from its disk to one lagging follower: a snapshot if that is needed or cheaper, then committed
+/// entries as ordinary append requests. Both are pinned, so newer snapshots do not restart the transfer. A [Worker]
+/// reads the files. For the engine's thread.
+///
+/// One request is in flight at a time. Requests and heartbeats are numbered, and a link keeps their order. So a
+/// response to that request or to a later heartbeat shows that the link is free, and a slow link gets nothing twice.
+final class CatchUpStream {
+    private static final Logger LOG = LoggerFactory.getLogger(CatchUpStream.class);
+
+    // A snapshot is renewed before it is sent if the log after it is larger than this share of it.
+    private static final int STALE_SHARE = 5;
+
+    // The most that one append request carries. It must fit into one frame, see [MessageWriter].
+    private static final int PARTS_PER_REQUEST = 3;
+    private static final int ENTRIES_PER_REQUEST = 4096;
+
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /// What all streams of a member share.
+    record Context(
+            EngineNode node,
+            EngineStore store,
+            Storage storage,
+            SnapshotSchedule schedule,
+            Worker worker,
+            EngineSettings settings,
+            LongSupplier nanoTime,
+            BiConsumer<Long, RaftMessage> send) {}
+
+    private record Place(long index, long term) {}
+
+    private record Entries(long previousTerm, List<LogEntry> entries) {}
+
+    private sealed interface PartRead {}
+
+    private record Sound(SnapshotPart part) implements PartRead {}
+
+    private record Damaged(DamagedSnapshot damage, boolean newest) implements PartRead {}
+
+    private final Context context;
+    private final EngineNode node;
+    private final Storage storage;
+    private final long follower;
+    private final int term;
+    private final int partBytes;
+    private final LongSupplier numbers;
+
+    private Storage.@Nullable Pin pin;
+    private @Nullable Snapshot snapshot;
+    private long pinnedAfter;
+
+    // The last index at which the follower's log is known to match.
+    private long position;
+
+    // The last entry of the chosen snapshot. Its term need not be read from the log, which may begin after it.
+    private Place snapshotEnd = new Place(0, 0);
+    private long awaited;
+    private int lastPart = -1;
+
+    // The follower has all parts and asks for nothing until it has loaded them, which may take minutes.
+    private boolean loading;
+    private long progressedAt;
+    private long renewalAskedAt = NEVER;
+    private long unreadableThrough;
+    private boolean reading;
+    private boolean closed;
+
+    /// @param numbers gives growing numbers for requests
+    CatchUpStream(Context context, long follower, LongSupplier numbers) {
+        this.context = context;
+        this.node = context.node;
+        this.storage = context.storage;
+        this.follower = follower;
+        this.term = node.term();
+        this.partBytes = context.settings.sizes().partBytes();
+        this.numbers = numbers;
+        this.awaited = numbers.getAsLong();
+        progressed();
+    }
+
+    /// Whether this member still leads the follower in the same term.
+    boolean isCurrent() {
+        return !closed && node.term() == term && node.matchIndex(new MemberEndpoint(follower)) >= 0;
+    }
+
+    /// The time since the follower last received something new.
+    long idleNanos() {
+        return context.nanoTime.getAsLong() - progressedAt;
+    }
+
+    /// Handles the response to a request or heartbeat.
+    void responded(long number, long matched) {
+        if (isFree(number)) {
+            // Without a pin, the follower waits for this member's snapshot, which may also take minutes.
+            if (matched > position || loading || pin == null) {
+                progressed();
+            }
+            position = matched;
+            sendNext();
+        }
+    }
+
+    /// Handles the follower's request for a part of the snapshot.
+    void wants(InstallSnapshotResponse response) {
+        Snapshot file = snapshot;
+        int part = response.getRequestedSnapshotChunkIndex();
+        if (file == null
+                || !isFree(response.getFlowControlSequenceNumber())
+                || response.getSnapshotIndex() != file.meta().index()
+                || part < 0
+                || part >= manifestOf(file).parts()) {
+            return;
+        }
+        loading = part != lastPart && part == manifestOf(file).parts() - 1;
+        if (part != lastPart) {
+            lastPart = part;
+            progressed();
+        }
+        read(() -> readPart(file, part), result -> sendPart(file, part, result));
+    }
+
+    void snapshotSaved() {
+        if (pin == null && renewalAskedAt != NEVER && !reading) {
+            sendNext();
+        }
+    }
+
+    void close() {
+        closed = true;
+        unpin();
+    }
+
+    private boolean isFree(long number) {
+        return !reading && number >= awaited;
+    }
+
+    private void progressed() {
+        progressedAt = context.nanoTime.getAsLong();
+    }
+
+    private void sendNext() {
+        if (snapshot == null && position < pinnedAfter) {
+            // The follower has lost its disk.
+            unpin();
+        }
+        if (pin == null) {
+            choose();
+        }
+        Storage.Pin held = pin;
+        if (held != null && position >= pinnedAfter) {
+            held.advance(position);
+            snapshot = null;
+            loading = false;
+            pinnedAfter = position;
+            sendEntries();
+        } else if (snapshot != null) {
+            send(offerOf(snapshot).setFlowControlSequenceNumber(nextNumber()).build());
+        }
+    }
+
+    // Pins the log or a snapshot, or asks for a new snapshot and pins nothing.
+    private void choose() {
+        Snapshot file = storage.snapshots().newest().orElse(null);
+        if (file != null) {
+            snapshotEnd = new Place(file.meta().index(), file.meta().term());
+        }
+        if (canReadLog() && (file == null || isLogCheaper(file))) {
+            pin = storage.pin(position);
+            pinnedAfter = position;
+            LOG.info("sending the log from disk to={} afterIndex={}", Long.toHexString(follower), position);
+        } else if (file != null && isSuitable(file)) {
+            pin = storage.pin(file.meta().index());
+            snapshot = file;
+            pinnedAfter = file.meta().index();
+            renewalAskedAt = NEVER;
+            LOG.info(
+                    "sending a snapshot to={} index={} bytes={}",
+                    Long.toHexString(follower),
+                    pinnedAfter,
+                    file.length());
+        } else {
+            renewalAskedAt = Math.min(renewalAskedAt, node.lastApplied());
+            context.schedule.renew();
+        }
+    }
+
+    private boolean canReadLog() {
+        long after = storage.log().firstIndex() - 1;
+        boolean termKnown = position == 0 || position == snapshotEnd.index;
+        return position >= unreadableThrough && (position > after || (position == after && termKnown));
+    }
+
+    // The size of a v3 store outside the snapshot is unknown, and it would have to be copied first.
+    private boolean isLogCheaper(Snapshot file) {
+        return position >= file.meta().index()
+                || !file.isWhole()
+                || storage.log().bytesFrom(position + 1) <= file.length();
+    }
+
+    private boolean isSuitable(Snapshot file) {
+        long index = file.meta().index();
+        boolean fresh = storage.log().bytesFrom(index + 1) <= Math.max(file.length() / STALE_SHARE, partBytes);
+        return file.isWhole()
+                && index > position
+                && index >= unreadableThrough
+                && (fresh || index >= renewalAskedAt || !context.schedule.canRenew());
+    }
+
+    private void unpin() {
+        if (pin != null) {
+            pin.close();
+        }
+        pin = null;
+        snapshot = null;
+        pinnedAfter = 0;
+        lastPart = -1;
+        loading = false;
+    }
+
+    private void sendEntries() {
+        long after = position;
+        long through = Math.min(context.store.flushedApplied(), after + ENTRIES_PER_REQUEST);
+        Place known = after == 0 ? new Place(0, 0) : snapshotEnd;
+        if (after >= through) {
+            return;
+        }
+        read(() -> readEntries(after, through, known), result -> {
+            if (result.isEmpty()) {
+                unreadableThrough = through;
+                unpin();
+                return;
+            }
+            LogEntry last = result.get().entries.getLast();
+            send(TransferMessages.probe(node.self(), term, after, result.get().previousTerm)
+                    .setLogEntries(result.get().entries)
+                    .setCommitIndex(last.getIndex())
+                    .setFlowControlSequenceNumber(nextNumber())
+                    .build());
+        });
+    }
+
+    // On the worker. Empty when the entries are damaged, or were removed because the disk is short of space.
+    private Optional<Entries> readEntries(long after, long through, Place known) {
+        try {
+            long previousTerm = known.index == after
+                    ? known.term
+                    : storage.log().read(after, after, 1).getFirst().term();
+            List<LogRecord.Entry> stored = storage.log().read(after + 1, through, PARTS_PER_REQUEST * partBytes);
+            return Optional.of(new Entries(
+                    previousTerm, stored.stream().map(TransferMessages::entry).toList()));
+        } catch (IOException e) {
+            LOG.warn("member {} gets a snapshot instead of the log: {}", Long.toHexString(follower), Reason.of(e));
+            return Optional.empty();
+        }
+    }
+
+    // On the worker.
+    private PartRead readPart(Snapshot file, int number) throws IOException {
+        SnapshotPart.Manifest manifest = manifestOf(file);
+        try {
+            return new Sound(SnapshotPart.of(file.read(manifest.offset(number), manifest.size(number)), manifest));
+        } catch (DamagedSnapshot damage) {
+            boolean newest = storage.snapshots().newest().filter(file::equals).isPresent();
+            storage.snapshots().putAside(file);
+            return new Damaged(damage, newest);
+        }
+    }
+
+    private void sendPart(Snapshot file, int number, PartRead result) {
+        switch (result) {
+            case Sound(SnapshotPart part) ->
+                send(offerOf(file)
+                        .setSnapshotChunk(TransferMessages.chunk(
+                                file.meta(), number, manifestOf(file).parts(), part))
+                        .setFlowControlSequenceNumber(nextNumber())
+                        .build());
+            case Damaged(DamagedSnapshot damage, boolean newest) -> {
+                unpin();
+                if (!newest) {
+                    LOG.warn("{}; member {} gets a newer one", damage.getMessage(), Long.toHexString(follower));
+                }
+            }
+        }
+    }
+
+    private <T> void read(Worker.Job<T> job, Consumer<T> then) {
+        reading = true;
+        context.worker.run(job, result -> {
+            reading = false;
+            // This member needs a sound snapshot itself, even if it has stopped leading.
+            if (result instanceof Damaged(DamagedSnapshot damage, boolean newest) && newest) {
+                renewalAskedAt = node.lastApplied();
+                context.schedule.replace(damage);
+            }
+            if (isCurrent()) {
+                then.accept(result);
+            }
+        });
+    }
+
+    private InstallSnapshotRequest.InstallSnapshotRequestBuilder offerOf(Snapshot file) {
+        return TransferMessages.offer(
+                node.self(), term, file.meta(), manifestOf(file).parts());
+    }
+
+    private SnapshotPart.Manifest manifestOf(Snapshot file) {
+        return new SnapshotPart.Manifest(file.length(), file.checksum(), partBytes);
+    }
+
+    private long nextNumber() {
+        awaited = numbers.getAsLong();
+        return awaited;
+    }
+
+    private void send(RaftMessage message) {
+        context.send.accept(follower, message);
+    }
+}

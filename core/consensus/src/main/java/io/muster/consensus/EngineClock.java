@@ -1,0 +1,79 @@
+package io.muster.consensus;
+
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.function.LongSupplier;
+
+/// The engine's clock, on which one second is one heartbeat interval.
+///
+/// MicroRaft counts heartbeats and their timeout in whole seconds, but etcd's heartbeat interval is 100 ms.
+/// So the engine gets a faster clock, and all its delays are divided by the same factor. With a heartbeat
+/// interval of 100 ms, an engine second takes 100 ms. The clock starts with the member and does not follow
+/// the wall clock, which may be set back. It can skip time in which the member could not receive heartbeats,
+/// see [DiskWait].
+final class EngineClock extends Clock {
+    private static final long NANOS_A_SECOND = 1_000_000_000L;
+
+    private final long heartbeatNanos;
+    private final LongSupplier nanoTime;
+    private long start;
+
+    /// @param nanoTime a monotonic clock in nanoseconds
+    EngineClock(Duration heartbeat, LongSupplier nanoTime) {
+        this.heartbeatNanos = heartbeat.toNanos();
+        this.nanoTime = nanoTime;
+        this.start = nanoTime.getAsLong();
+    }
+
+    long heartbeatNanos() {
+        return heartbeatNanos;
+    }
+
+    /// Skips time that has passed. For the engine's thread.
+    void skip(long realNanos) {
+        start += realNanos;
+    }
+
+    /// Converts an engine delay to real time.
+    long realNanos(long engineNanos) {
+        long seconds = engineNanos / NANOS_A_SECOND;
+        long micros = engineNanos % NANOS_A_SECOND / 1000;
+        return seconds * heartbeatNanos + micros * (heartbeatNanos / 1000) / 1000;
+    }
+
+    /// Converts a duration to engine milliseconds, rounded up.
+    long engineMillis(Duration real) {
+        return Math.ceilDiv(real.toNanos() * 1000, heartbeatNanos);
+    }
+
+    /// Converts a duration to engine seconds, rounded up.
+    long engineSeconds(Duration real) {
+        return Math.ceilDiv(real.toNanos(), heartbeatNanos);
+    }
+
+    // Starts far from zero, because the engine uses the time 0 for "never" and compares it with the present
+    // time.
+    @Override
+    public long millis() {
+        long elapsed = nanoTime.getAsLong() - start;
+        return 1_000_000_000L + elapsed / heartbeatNanos * 1000 + elapsed % heartbeatNanos * 1000 / heartbeatNanos;
+    }
+
+    @Override
+    public Instant instant() {
+        return Instant.ofEpochMilli(millis());
+    }
+
+    @Override
+    public ZoneId getZone() {
+        return ZoneOffset.UTC;
+    }
+
+    @Override
+    public Clock withZone(ZoneId zone) {
+        return Clock.fixed(instant(), zone);
+    }
+}

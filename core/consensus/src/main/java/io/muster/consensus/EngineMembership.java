@@ -1,0 +1,72 @@
+package io.muster.consensus;
+
+import io.microraft.RaftEndpoint;
+import io.microraft.report.RaftGroupMembers;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The changes of the engine's group.
+final class EngineMembership {
+    /// The number of entries that a learner may lack when it becomes a voter: about as many as one request
+    /// carries.
+    private static final int LACKING_MAX = 128;
+
+    private final EngineNode node;
+    private final EngineClock clock;
+
+    EngineMembership(EngineNode node, EngineClock clock) {
+        this.node = node;
+        this.clock = clock;
+    }
+
+    /// The committed group, as far as this member knows. May be called from any thread.
+    Group group() {
+        RaftGroupMembers committed = node.node().getCommittedMembers();
+        return new Group(
+                ids(committed.getMembers()),
+                ids(committed.getVotingMembers()),
+                committed.getLogIndex(),
+                node.node().getEffectiveMembers().getLogIndex() != committed.getLogIndex());
+    }
+
+    /// Starts a step, if the engine is ready for it. For the engine's thread.
+    ///
+    /// While this member hands over leadership, there is none: MicroRaft 0.7 fails when the one that shall
+    /// lead is removed.
+    void take(GroupStep step, long member, Runnable onDone) {
+        if (node.isHandingOver()) {
+            onDone.run();
+            return;
+        }
+        MemberEndpoint endpoint = new MemberEndpoint(member);
+        var _ = node.node()
+                .changeMembership(
+                        endpoint, step.mode(), node.node().getCommittedMembers().getLogIndex())
+                .whenComplete((_, _) -> onDone.run());
+        if (step == GroupStep.ADD_LEARNER && node.matchIndex(endpoint) == 0) {
+            // The engine would search for the end of the new member's log one entry at a time, backwards
+            // from its own end.
+            node.sendFromTheBeginning(endpoint);
+        }
+    }
+
+    /// Whether a member has nearly all of the leader's log. For the engine's thread.
+    boolean hasCaughtUp(long member) {
+        long match = node.matchIndex(new MemberEndpoint(member));
+        return match > 0 && match >= node.lastIndex() - LACKING_MAX;
+    }
+
+    /// Whether a member has not responded for this long since this member became leader. For the engine's
+    /// thread.
+    boolean isSilent(long member, Duration time) {
+        OptionalLong answered = node.lastResponse(new MemberEndpoint(member));
+        return answered.isPresent() && clock.millis() - answered.getAsLong() > clock.engineMillis(time);
+    }
+
+    private static Set<Long> ids(Collection<RaftEndpoint> endpoints) {
+        return AbsentVoter.without(endpoints).stream().map(MemberEndpoint::idOf).collect(Collectors.toSet());
+    }
+}

@@ -1,0 +1,54 @@
+package io.muster.consensus;
+
+import java.nio.ByteBuffer;
+
+/// The kinds of frames between members, in the first byte of a frame. Within one format, a number never
+/// changes its meaning.
+public final class FrameKind {
+    /// A message of the engine.
+    public static final byte MESSAGE = 1;
+
+    /// Request to the leader to propose a batch. Contains the number and the batch.
+    public static final byte BATCH = 2;
+
+    /// Response: the batch was not proposed. Contains the number.
+    public static final byte BATCH_REFUSED = 3;
+
+    /// Request to the leader for the index that must be applied before a read may be answered. Contains the
+    /// number.
+    public static final byte READ_INDEX = 4;
+
+    /// Response with that index. Contains the number and the index.
+    public static final byte READ_INDEX_IS = 5;
+
+    /// Response: the index cannot be determined. Contains the number.
+    public static final byte READ_INDEX_REFUSED = 6;
+
+    /// Heartbeat of a member whose disk keeps the engine from sending one. Contains the term, 4 bytes.
+    public static final byte SLOW_DISK_HEARTBEAT = 7;
+
+    /// Report that the sender is short of disk space, or of memory when [#OF_MEMORY] follows. Earlier
+    /// builds take both for disk space.
+    public static final byte SHORT_OF_SPACE = 8;
+
+    /// Follows [#SHORT_OF_SPACE].
+    public static final byte OF_MEMORY = 1;
+
+    /// The digest of one of the sender's stores. Contains the Raft index, the digest's format (1 byte) and the
+    /// digest (8 bytes). Receivers ignore unknown formats.
+    public static final byte CHECKSUM = 9;
+
+    /// Request to the leader: whether a learner is in sync with it. Contains the number and the learner's ID.
+    public static final byte LEARNER_SYNC = 12;
+
+    /// Response of a leader. Contains the number and 1 byte, which is 1 when the learner is in sync.
+    public static final byte LEARNER_SYNC_IS = 13;
+
+    private FrameKind() {}
+
+    /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.
+    public static boolean isSnapshot(ByteBuffer frame) {
+        int start = frame.position();
+        return frame.remaining() > 1 && frame.get(start) == MESSAGE && frame.get(start + 1) == MessageKind.SNAPSHOT;
+    }
+}

@@ -1,0 +1,34 @@
+package io.muster.consensus;
+
+import io.microraft.RaftEndpoint;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The transfer of leadership to the connected voter with the most complete log. For the engine's thread.
+final class Handover {
+    private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+
+    private Handover() {}
+
+    /// @param suited whether a member may become the leader
+    /// @param result completed with whether another member has taken over
+    static void start(EngineNode node, Outbox outbox, LongPredicate suited, CompletableFuture<Boolean> result) {
+        Optional<RaftEndpoint> heir = node.otherVoters().stream()
+                .filter(member -> node.isLeader()
+                        && outbox.isConnected(MemberEndpoint.idOf(member))
+                        && suited.test(MemberEndpoint.idOf(member)))
+                .max(Comparator.comparingLong(node::matchIndex));
+        if (heir.isEmpty()) {
+            result.complete(false);
+        } else {
+            LOG.info("handing leadership over to={}", heir.get());
+            var _ = node.node()
+                    .transferLeadership(heir.get())
+                    .whenComplete((_, fault) -> result.complete(fault == null));
+        }
+    }
+}

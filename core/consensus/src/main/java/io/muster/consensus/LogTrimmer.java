@@ -1,0 +1,55 @@
+package io.muster.consensus;
+
+/// Drops applied entries from the engine's log on the heap. The log on disk is not affected. For the engine's
+/// thread.
+///
+/// The engine drops entries only for a snapshot, so it gets a [mark][SnapshotMarks] instead. This class sets each mark
+/// before the engine would take a snapshot itself: MicroRaft 0.7 ignores the size of entries, and assumes that the
+/// last entries before a snapshot are in its log, even if an installed snapshot has replaced them.
+final class LogTrimmer {
+    // Members that lag further behind are served from disk.
+    private static final long MAX_KEPT_BYTES = 32 << 20;
+
+    private final EngineNode node;
+    private final EngineStateMachine machine;
+    private final int entries;
+    private final long keptBytes;
+    private long bytesAtMark;
+
+    LogTrimmer(EngineNode node, EngineStateMachine machine, EngineSettings settings) {
+        this.node = node;
+        this.machine = machine;
+        this.entries = settings.snapshotEntries();
+        this.keptBytes = Math.min(MAX_KEPT_BYTES, settings.sizes().logBytes() / 2);
+    }
+
+    /// Call for each applied entry, before the engine checks whether a snapshot is due.
+    void applied(long index) {
+        if (index % entries == 0 || machine.appliedBytes() - bytesAtMark > keptBytes) {
+            trim(index, keptBytes);
+        }
+    }
+
+    /// Drops all applied entries, because memory is short.
+    void relieve() {
+        trim(node.lastApplied(), 0);
+    }
+
+    // The last entries stay, so that members that lag a little behind are served from memory.
+    private void trim(long index, long bytesToKeep) {
+        if (index <= node.snapshotIndex()) {
+            return;
+        }
+        long dropThrough = index;
+        long bytes = 0;
+        while (dropThrough > index - EngineNode.entriesKept(entries) && node.hasEntry(dropThrough)) {
+            bytes += node.operation(dropThrough).encoded().length;
+            if (bytes > bytesToKeep) {
+                break;
+            }
+            dropThrough--;
+        }
+        bytesAtMark = machine.appliedBytes();
+        node.setSnapshot(SnapshotMarks.of(node.metaAt(index)), dropThrough);
+    }
+}

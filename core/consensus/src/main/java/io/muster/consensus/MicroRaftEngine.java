@@ -1,0 +1,400 @@
+package io.muster.consensus;
+
+import io.microraft.RaftNode;
+import io.microraft.exception.CannotReplicateException;
+import io.microraft.exception.NotLeaderException;
+import io.microraft.model.message.RaftMessage;
+import io.muster.host.loop.Scheduler;
+import io.muster.storage.Halt;
+import io.muster.storage.Storage;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The implementation of [RaftEngine] with MicroRaft 0.7. The classes around it document how to use
+/// MicroRaft safely: [EngineClock], [EngineStore], [EngineStateMachine], [MessageFilter],
+/// [SnapshotBoundary], [LostLeader], [UndecidedElection], [GrantedVote], [ReadIndexRounds],
+/// [EngineMembership], [Reconfiguration], [AbsentVoter], [EmptyLog], [FirstElection], [ForgottenEntries],
+/// [StateTransfer].
+public final class MicroRaftEngine implements RaftEngine {
+    private static final Logger LOG = LoggerFactory.getLogger(MicroRaftEngine.class);
+    private static final Duration PATIENCE_TO_STOP = Duration.ofSeconds(10);
+
+    private final Outbox outbox;
+    private final EngineTransport transport;
+    private final GrantedVote vote;
+    private final EngineHalt halt;
+    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final EngineSettings settings;
+    private final Scheduler scheduler;
+    private final EngineThread thread;
+    private final EngineStateMachine machine;
+    private final EngineRestore restore;
+    private final EngineStore store;
+    private final EngineNode node;
+    private final EmptyLog emptyLog;
+    private final FirstElection firstElection;
+    private final LostLeader lostLeader;
+    private final SilentVoters silentVoters;
+    private final UnappliedEntries unapplied;
+    private final DiskSpaceGate spaceGate;
+    private final DiskWait diskWait;
+    private final SlowDiskHeartbeat heartbeat;
+    private final StateTransfer transfer;
+    private final ReadIndexRounds reads;
+    private final EngineMembership membership;
+    private final Replica replica;
+    private final long committed;
+    private final ElectionLog roles;
+    private final EngineWatchdog watchdog = new EngineWatchdog();
+
+    /// Creates an engine that continues from the recovered state of `storage`. It does nothing before
+    /// [#start].
+    public MicroRaftEngine(
+            EngineSettings settings,
+            Storage storage,
+            Outbox outbox,
+            AppendMeter appends,
+            Replica replica,
+            Scheduler scheduler,
+            Halt halt) {
+        this.scheduler = scheduler;
+        this.outbox = outbox;
+        this.replica = replica;
+        this.halt = new EngineHalt(halt);
+        this.settings = settings;
+        EngineClock clock = new EngineClock(settings.heartbeat(), scheduler::nanoTime);
+        long self = storage.identity().memberId();
+        this.vote = new GrantedVote(self, clock, clock.engineMillis(settings.election()));
+        var responses = new RedundantResponses(settings.heartbeat(), scheduler::nanoTime);
+        this.transport =
+                new EngineTransport(outbox, appends, vote, responses, this::instead, this::mayStand, this::limited);
+        this.roles = new ElectionLog(self);
+        this.thread =
+                new EngineThread(scheduler.newLoop("raft-" + Long.toHexString(self), this::halt), clock, this::delayed);
+        this.machine = new EngineStateMachine(replica, this::halt, this::groupMayHaveChanged, this::applied);
+        this.diskWait = new DiskWait(clock, settings.diskWaitMax(), scheduler::nanoTime);
+        this.store = new EngineStore(storage, diskWait, this::halt, machine::applied);
+        Storage.Recovered recovered = storage.recovered();
+        this.committed = recovered.committed();
+        RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
+                .setGroupId(MessageKind.GROUP)
+                .setConfig(settings.config(clock, recovered.entries().size()))
+                .setClock(clock)
+                .setRandom(settings.random(clock, scheduler.random()))
+                .setExecutor(thread)
+                .setStateMachine(machine)
+                .setStore(store)
+                .setTransport(transport)
+                .setModelFactory(new GroupChangeEntry.Models())
+                .setRaftNodeReportListener(machine::reported);
+        this.restore = new EngineRestore(storage);
+        this.node = new EngineNode(restore.begin(builder).build());
+        this.unapplied = new UnappliedEntries(node);
+        this.spaceGate = new DiskSpaceGate(node, unapplied, store);
+        MessageFilter filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
+        this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
+        this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
+        this.lostLeader = new LostLeader(node);
+        this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
+        this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
+        this.transfer = new StateTransfer(
+                node,
+                thread,
+                machine,
+                store,
+                filter,
+                storage,
+                replica,
+                settings,
+                scheduler,
+                transport::send,
+                this::halt);
+        this.reads = new ReadIndexRounds(node.node(), thread);
+        this.membership = new EngineMembership(node, clock);
+        storage.forgetRecoveredEntries();
+    }
+
+    /// Starts to take part in the group. Completes when all entries that this member knows to be committed
+    /// are applied.
+    public CompletableFuture<Void> start() {
+        heartbeat.start(watchdog);
+        repeat(
+                () -> {
+                    lostLeader.tick();
+                    silentVoters.tick();
+                    transfer.tick();
+                    watchdog.progressed();
+                    store.noteApplied();
+                    store.lookForRoom();
+                },
+                settings.heartbeat());
+
+        // One task, because another member can make this one a candidate at any moment, and those apply nothing.
+        thread.submit(this::recover);
+        thread.loop().start();
+        return started;
+    }
+
+    private void recover() {
+        try {
+            watchdog.excuse(() -> restore.recover(machine));
+        } catch (RuntimeException | Error fault) {
+            startedWith(fault);
+            return;
+        }
+        thread.withoutQueueing(() -> {
+            var _ = node.node()
+                    .start()
+                    .thenRun(this::applyWhatIsCommitted)
+                    .whenComplete((_, fault) -> startedWith(fault));
+        });
+    }
+
+    private void startedWith(@Nullable Throwable fault) {
+        if (fault == null) {
+            started.complete(null);
+        } else {
+            halt(fault.getCause() == null ? fault : fault.getCause());
+            started.completeExceptionally(fault);
+        }
+    }
+
+    // The engine itself would wait until a leader tells it the commit index.
+    private void applyWhatIsCommitted() {
+        node.commit(Math.min(committed, node.lastIndex()));
+    }
+
+    EngineNode node() {
+        return node;
+    }
+
+    @Override
+    public RaftStatus status() {
+        return node.status(machine.applied());
+    }
+
+    @Override
+    public RaftProgress progress() {
+        return node.progress();
+    }
+
+    @Override
+    public long committed() {
+        return node.commitIndex();
+    }
+
+    @Override
+    public void propose(Operation.Batch batch, Runnable refused) {
+        thread.submit(() -> {
+            if (spaceGate.admits(batch) && !replica.isBacklogged()) {
+                thread.withoutQueueing(() -> replicate(batch, refused));
+            } else {
+                refused.run();
+            }
+        });
+    }
+
+    private void replicate(Operation.Batch batch, Runnable refused) {
+        var _ = node.node()
+                .replicate(batch.at(replica.stamp(unapplied::setClock)))
+                .whenComplete((_, fault) -> {
+                    // The engine throws these two before it touches the log. After any other exception, the
+                    // outcome is unknown.
+                    if (fault instanceof NotLeaderException || fault instanceof CannotReplicateException) {
+                        refused.run();
+                    }
+                });
+    }
+
+    @Override
+    public void readIndex(LongConsumer index, Runnable refused) {
+        thread.submit(() -> reads.ask(index, refused));
+    }
+
+    @Override
+    public void receive(long from, ByteBuffer bytes) {
+        RaftMessage message = MessageReader.decode(from, bytes);
+        transport.received(message);
+        thread.submit(() -> thread.withoutQueueing(() -> hear(message)));
+    }
+
+    /// Handles a message if its sender is trusted when the engine's thread gets to it.
+    ///
+    /// @throws IllegalArgumentException when the bytes are not a message
+    public void receive(long from, ByteBuffer bytes, Supplier<Trust> trust) {
+        RaftMessage message = MessageReader.decode(from, bytes);
+        transport.received(message);
+        thread.submit(() -> {
+            if (trust.get().admits(message)) {
+                thread.withoutQueueing(() -> hear(message));
+            }
+        });
+    }
+
+    /// The index of the last entry, or of the snapshot when no entry follows it.
+    public long lastIndex() {
+        return node.lastIndex();
+    }
+
+    /// For the engine's thread.
+    public LogStart logStart() {
+        return LogStart.of(node);
+    }
+
+    /// Returns once the log is durable up to an entry. For the engine's thread.
+    public void flushThrough(long index) {
+        store.flushThrough(index);
+    }
+
+    /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
+    public void distrustLog() {
+        emptyLog.distrust();
+    }
+
+    /// See [EngineNode#dropUncommitted]. For the engine's thread.
+    public void dropUncommitted(long index) {
+        node.dropUncommitted(index);
+    }
+
+    private void hear(RaftMessage message) {
+        ForgottenEntries.lookAt(message, node);
+        if (!vote.ignores(message)) {
+            emptyLog.hear(message, allowed -> firstElection.hear(allowed, transfer::handle));
+        }
+    }
+
+    private void applied(long index) {
+        watchdog.progressed();
+        transfer.applied(index);
+    }
+
+    private Runnable delayed(Runnable task) {
+        return UndecidedElection.instead(task, node);
+    }
+
+    // The transport is created first.
+    private RaftMessage limited(RaftMessage response) {
+        return CommitHint.addTo(emptyLog.limited(response), node.commitIndex());
+    }
+
+    private RaftMessage instead(long to, RaftMessage message) {
+        return transfer.instead(to, message);
+    }
+
+    /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
+    /// its own is committed, see [EmptyLog]. May be called from any thread.
+    public boolean counts() {
+        return emptyLog.counts();
+    }
+
+    /// Call when a write that this member has proposed since its start is applied.
+    public void ownWriteCommitted() {
+        thread.submit(emptyLog::ownWriteCommitted);
+    }
+
+    /// Call when such a write had no outcome in time.
+    public void ownWriteFailed() {
+        thread.submit(emptyLog::ownWriteFailed);
+    }
+
+    // In Raft, a member may vote before it knows that it is a voter, but it may not stand for election.
+    private boolean mayStand() {
+        return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
+    }
+
+    /// Handles a heartbeat of a member whose disk is slow.
+    public void receiveHeartbeat(long from, int term) {
+        thread.submit(() -> heartbeat.received(from, term));
+    }
+
+    /// The length of the log's present or recent wait for the disk, if the disk was slow; otherwise zero.
+    public Duration slowDisk() {
+        return diskWait.slow();
+    }
+
+    public EngineWatchdog watchdog() {
+        return watchdog;
+    }
+
+    @Override
+    public Group group() {
+        return membership.group();
+    }
+
+    @Override
+    public void change(GroupStep step, long member, Runnable onDone) {
+        execute(() -> thread.withoutQueueing(() -> membership.take(step, member, () -> execute(onDone))));
+    }
+
+    @Override
+    public boolean hasCaughtUp(long member) {
+        return membership.hasCaughtUp(member);
+    }
+
+    @Override
+    public boolean isSilent(long member, Duration time) {
+        return membership.isSilent(member, time);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        thread.submit(task);
+    }
+
+    /// Soon drops as much of the log as possible, because memory is short.
+    public void relieveMemory() {
+        thread.submit(transfer::relieveMemory);
+    }
+
+    /// Retries to save a snapshot for which there was no space.
+    public void retrySnapshot() {
+        thread.submit(transfer::retrySnapshot);
+    }
+
+    @Override
+    public void repeat(Runnable task, Duration pause) {
+        thread.loop().repeat(task, pause);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOver(LongPredicate suited) {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        thread.submit(() -> Handover.start(node, outbox, suited, result));
+        return result;
+    }
+
+    @Override
+    public void close() {
+        if (thread.loop().isStopped() || scheduler.await(node.node().terminate(), PATIENCE_TO_STOP)) {
+            thread.loop().stop();
+        } else {
+            LOG.warn("the engine did not stop in time");
+            thread.loop().stopNow();
+        }
+        heartbeat.close();
+        transfer.close();
+    }
+
+    // Called when the engine has finished its current work.
+    private void groupMayHaveChanged() {
+        thread.submit(() -> {
+            roles.tell(status());
+            replica.groupChanged();
+        });
+    }
+
+    /// Ends the process, or only the member in tests. Later effects of the fault, on any thread, would only
+    /// hide its cause.
+    public void halt(Throwable fault) {
+        thread.loop().stopNow();
+        halt.once(fault);
+        started.completeExceptionally(fault);
+    }
+}

@@ -1,0 +1,65 @@
+package io.muster.consensus;
+
+import io.muster.storage.Snapshot;
+import io.muster.storage.SnapshotContent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+
+/// The state that the log's entries change, as the engine sees it. Called on the engine's thread, except
+/// [#load]. Any exception stops the member, because its state would be wrong.
+public interface Replica {
+    /// The time stamp for a batch that is about to be appended.
+    ///
+    /// @param clockBeingSet whether an entry that is not applied yet sets the log's clock
+    Instant stamp(BooleanSupplier clockBeingSet);
+
+    /// Applies a committed batch.
+    ///
+    /// @param raftIndex the index of its entry
+    void apply(Operation.Batch batch, long raftIndex);
+
+    /// The leader, the term or this member's role may have changed, or the leader has become able to serve.
+    void groupChanged();
+
+    /// The present state. Its bytes can be written on any thread and at any later time.
+    ///
+    /// @param raftIndex the last applied entry
+    SnapshotContent snapshot(long raftIndex);
+
+    /// Like [#snapshot], but for this member only, so it may refer to state that is on disk instead of copying it.
+    default SnapshotContent localSnapshot(long raftIndex) {
+        return snapshot(raftIndex);
+    }
+
+    /// Roughly the bytes by which the state has shrunk since the last [#snapshot] or [#load]; negative if it has grown.
+    default long freedBytes() {
+        return 0;
+    }
+
+    /// The committed cluster version.
+    int clusterVersion();
+
+    /// Whether committed entries wait to be applied outside of the engine's thread. The log then takes no more.
+    default boolean isBacklogged() {
+        return false;
+    }
+
+    /// Loads the part of a received snapshot that is kept on disk, before [#load] gets the rest.
+    ///
+    /// @param then called afterwards, on any thread
+    default void loadOnDisk(Snapshot snapshot, Runnable then) {
+        then.run();
+    }
+
+    /// Announces a [#load] of this many bytes. The replica may drop its state if there is no room for both.
+    default void makeRoom(long length) {}
+
+    /// Reads the state of a snapshot, on any thread. Nothing is applied until the result has run.
+    ///
+    /// @param length the length of the snapshot in bytes
+    /// @param raftIndex the last entry in the snapshot
+    /// @return a short task for the engine's thread that replaces the present state
+    Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException;
+}

@@ -1,0 +1,84 @@
+package io.muster.consensus;
+
+import io.microraft.RaftEndpoint;
+import io.muster.host.loop.EventLoop;
+import io.muster.host.loop.Scheduler;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The heartbeats of a member whose disk keeps the engine's thread waiting. The engine sends and answers
+/// none during that time, so each second of a slow disk would cost the group its leader.
+///
+/// Such a heartbeat only shows that the member is alive: it commits no entries and confirms no reads. The
+/// heartbeats end after a few election timeouts, because a leader with a dead disk is of no use.
+final class SlowDiskHeartbeat implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SlowDiskHeartbeat.class);
+
+    private final EngineNode node;
+    private final EngineClock clock;
+    private final DiskWait wait;
+    private final Duration most;
+    private final Outbox outbox;
+    private final EventLoop loop;
+    private boolean logged;
+
+    /// @param most the longest wait during which other members should consider this one alive
+    SlowDiskHeartbeat(
+            EngineNode node, EngineClock clock, DiskWait wait, Duration most, Outbox outbox, Scheduler scheduler) {
+        this.node = node;
+        this.clock = clock;
+        this.wait = wait;
+        this.most = most;
+        this.outbox = outbox;
+        this.loop =
+                scheduler.newLoop("raft-heartbeat", fault -> LOG.error("the heartbeats of a slow disk ended", fault));
+    }
+
+    /// @param watchdog checked at each heartbeat, because this thread runs while the engine's hangs
+    void start(EngineWatchdog watchdog) {
+        Duration interval = Duration.ofNanos(clock.heartbeatNanos());
+        loop.start();
+        loop.repeat(
+                () -> {
+                    tick();
+                    watchdog.check(interval, wait.current().isPositive());
+                },
+                interval);
+    }
+
+    /// Handles a heartbeat from another member. For the engine's thread.
+    void received(long from, int term) {
+        if (term == node.term()) {
+            node.heartbeatReceived(new MemberEndpoint(from), clock.millis());
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.stopNow();
+    }
+
+    private void tick() {
+        Duration waiting = wait.current();
+        if (waiting.toNanos() > clock.heartbeatNanos() && waiting.compareTo(most) < 0) {
+            AbsentVoter.without(node.node().getCommittedMembers().getMembers()).forEach(this::send);
+        }
+        boolean slow = waiting.compareTo(DiskWait.SLOW) > 0;
+        if (slow && !logged) {
+            LOG.warn("the disk is slow: the log has been waiting for {} ms", waiting.toMillis());
+        }
+        logged = slow;
+    }
+
+    private void send(RaftEndpoint to) {
+        ByteBuffer frame = Outbox.newFrame(5)
+                .put(FrameKind.SLOW_DISK_HEARTBEAT)
+                .putInt(node.node().getTerm().getTerm())
+                .flip();
+        if (!to.equals(node.node().getLocalEndpoint())) {
+            outbox.send(MemberEndpoint.idOf(to), frame);
+        }
+    }
+}

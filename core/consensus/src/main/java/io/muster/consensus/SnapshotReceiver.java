@@ -1,0 +1,189 @@
+package io.muster.consensus;
+
+import io.microraft.model.log.SnapshotChunk;
+import io.microraft.model.message.InstallSnapshotRequest;
+import io.microraft.model.message.RaftMessage;
+import io.muster.storage.Snapshot;
+import io.muster.storage.SnapshotMeta;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A follower's side of a snapshot transfer. It asks for one part at a time. A [Worker] writes the parts and loads the
+/// state, so the engine keeps responding. The engine learns of a snapshot only when it is durable and loaded. For the
+/// engine's thread.
+final class SnapshotReceiver {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
+
+    private final EngineNode node;
+    private final EngineStore store;
+    private final Replica replica;
+    private final Worker worker;
+    private final IncomingSnapshot incoming;
+    private final Consumer<RaftMessage> engine;
+    private final BiConsumer<Long, RaftMessage> send;
+    private final Runnable onInstalled;
+
+    // The leader expects a response to its latest request, also if that arrived while the worker was busy.
+    private @Nullable InstallSnapshotRequest latest;
+    private @Nullable Wanted wanted;
+    private boolean busy;
+    private boolean installing;
+
+    private record Wanted(int leaderTerm, long index, int part) {}
+
+    /// @param engine passes a message to the engine
+    SnapshotReceiver(
+            EngineNode node,
+            EngineStore store,
+            Replica replica,
+            Worker worker,
+            IncomingSnapshot incoming,
+            Consumer<RaftMessage> engine,
+            BiConsumer<Long, RaftMessage> send,
+            Runnable onInstalled) {
+        this.node = node;
+        this.store = store;
+        this.replica = replica;
+        this.worker = worker;
+        this.incoming = incoming;
+        this.engine = engine;
+        this.send = send;
+        this.onInstalled = onInstalled;
+    }
+
+    /// Whether a snapshot is about to replace the state. The log must then not change, and this member must not lead.
+    boolean isInstalling() {
+        return installing;
+    }
+
+    void receive(InstallSnapshotRequest request) {
+        if (!request.isSenderLeader()) {
+            // A former leader still sends a part that was requested earlier.
+            return;
+        }
+        if (!installing && hasAllOf(request)) {
+            acknowledge(request);
+            return;
+        }
+        engine.accept(TransferMessages.probe(request.getSender(), request.getTerm(), 0, 0)
+                .build());
+        if (request.getTerm() != node.term()) {
+            return;
+        }
+        latest = request;
+        SnapshotChunk chunk = request.getSnapshotChunk();
+        if (busy) {
+            return;
+        }
+        if (chunk == null) {
+            respond();
+        } else {
+            busy = true;
+            installing = chunk.getSnapshotChunkIndex() == chunk.getSnapshotChunkCount() - 1;
+            if (installing) {
+                dropContradicted(request.getSnapshotIndex());
+            }
+            worker.run(() -> incoming.add(chunk, request.getTerm()), progress -> stored(request, progress));
+        }
+    }
+
+    /// Frees the disk space of an incomplete snapshot whose entries have arrived without it. Call often.
+    void tick() {
+        if (wanted != null && !busy && wanted.index <= node.commitIndex()) {
+            wanted = null;
+            latest = null;
+            worker.run(incoming::discard, _ -> {});
+        }
+    }
+
+    private boolean hasAllOf(InstallSnapshotRequest request) {
+        long index = request.getSnapshotIndex();
+        return index <= node.commitIndex() || node.termOf(index) == request.getSnapshotTerm();
+    }
+
+    // The engine checks and acknowledges the snapshot's last entry as it does for any append request.
+    private void acknowledge(InstallSnapshotRequest request) {
+        engine.accept(TransferMessages.probe(
+                        request.getSender(), request.getTerm(), request.getSnapshotIndex(), request.getSnapshotTerm())
+                .setQuerySequenceNumber(request.getQuerySequenceNumber())
+                .setFlowControlSequenceNumber(request.getFlowControlSequenceNumber())
+                .build());
+    }
+
+    private void respond() {
+        InstallSnapshotRequest request = latest;
+        latest = null;
+        if (request == null || request.getTerm() != node.term()) {
+            return;
+        }
+        if (hasAllOf(request)) {
+            acknowledge(request);
+            return;
+        }
+        Wanted known = wanted;
+        int part = known != null && known.leaderTerm == request.getTerm() && known.index == request.getSnapshotIndex()
+                ? known.part
+                : 0;
+        send.accept(MemberEndpoint.idOf(request.getSender()), TransferMessages.wanted(node.self(), request, part));
+    }
+
+    private void stored(InstallSnapshotRequest request, IncomingSnapshot.Progress progress) {
+        switch (progress) {
+            case IncomingSnapshot.Wants(int part) -> {
+                idle(new Wanted(request.getTerm(), request.getSnapshotIndex(), part));
+                respond();
+            }
+            case IncomingSnapshot.Postponed(int part) ->
+                idle(new Wanted(request.getTerm(), request.getSnapshotIndex(), part));
+            case IncomingSnapshot.Saved(Snapshot snapshot) -> {
+                replica.makeRoom(snapshot.v2Bytes());
+                replica.loadOnDisk(
+                        snapshot,
+                        () -> worker.run(
+                                () -> EngineStateMachine.load(replica, snapshot), swap -> install(snapshot, swap)));
+            }
+        }
+    }
+
+    private void idle(@Nullable Wanted next) {
+        wanted = next;
+        busy = false;
+        installing = false;
+    }
+
+    private void install(Snapshot snapshot, Runnable swap) {
+        if (node.isTerminated()) {
+            // The snapshot is on disk, and the next start loads it.
+            return;
+        }
+        SnapshotMeta meta = snapshot.meta();
+        dropUncommitted();
+        store.replaced(meta);
+        swap.run();
+        node.install(SnapshotMarks.of(meta));
+        onInstalled.run();
+        LOG.info("snapshot installed index={} bytes={}", meta.index(), snapshot.length());
+        idle(null);
+        respond();
+    }
+
+    // An entry at the snapshot's index has another term. After a crash between saving and installing the snapshot, it
+    // and its successors would pass for the snapshot's log.
+    private void dropContradicted(long snapshotIndex) {
+        if (node.lastIndex() >= snapshotIndex) {
+            node.truncateFrom(snapshotIndex);
+            store.flush();
+        }
+    }
+
+    // Each uncommitted entry is in the snapshot or contradicts it. MicroRaft 0.7 would not roll back a membership
+    // change among them.
+    private void dropUncommitted() {
+        if (node.lastIndex() > node.commitIndex()) {
+            node.truncateFrom(node.commitIndex() + 1);
+        }
+    }
+}

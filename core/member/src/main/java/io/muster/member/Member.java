@@ -1,0 +1,264 @@
+package io.muster.member;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.AppendStats;
+import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftProgress;
+import io.muster.consensus.RaftStatus;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.Outcome;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.store.Counts;
+import io.muster.keyspace.store.Store;
+import io.muster.keyspace.store.Survey;
+import io.muster.member.health.DiskReport;
+import io.muster.member.health.Divergence;
+import io.muster.member.peer.ListenFailure;
+import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.Vitals;
+import io.muster.member.v3.V3Log;
+import io.muster.storage.SnapshotContent;
+import io.muster.storage.Storage;
+import io.muster.storage.UnusableDataDir;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// One running member of a cluster: the Raft engine, its keyspace, the data directory and the links to the
+/// other members. Every method may be called from any thread.
+public final class Member implements MemberView, AutoCloseable {
+    private final MemberParts parts;
+
+    private Member(MemberParts parts) {
+        this.parts = parts;
+    }
+
+    /// Starts a member, new or from its data directory, without waiting for a leader. What it knew to be
+    /// committed can then be read. A disk fault at run time calls the machine's halt.
+    ///
+    /// @param meters the registry for the meters of log, peers and group, under etcd's names
+    /// @throws UnusableDataDir when the data directory belongs to another member, is in use, or is damaged
+    /// @throws ListenFailure when the member cannot listen on a peer address
+    public static Member start(MemberSettings settings, Machine machine, MeterRegistry meters) {
+        Storage storage = MemberStorage.open(settings, machine, meters);
+        try {
+            return new Member(new MemberParts(settings, storage, machine, meters));
+        } catch (RuntimeException e) {
+            MemberStorage.closeAfter(e, storage);
+            throw e;
+        }
+    }
+
+    @Override
+    public V3Log v3() {
+        return parts.v3.log();
+    }
+
+    @Override
+    public CompletableFuture<Void> v3InUse() {
+        return parts.v3.inUse();
+    }
+
+    @Override
+    public long id() {
+        return parts.membership.self().id();
+    }
+
+    @Override
+    public String name() {
+        return parts.membership.self().name();
+    }
+
+    @Override
+    public long clusterId() {
+        return parts.membership.clusterId();
+    }
+
+    @Override
+    public ClusterRecord cluster() {
+        return parts.store.cluster();
+    }
+
+    @Override
+    public Keyspace keyspace() {
+        return parts.clients;
+    }
+
+    @Override
+    public RaftStatus status() {
+        return parts.engine.status();
+    }
+
+    @Override
+    public RaftProgress progress() {
+        return parts.engine.progress();
+    }
+
+    @Override
+    public List<MemberInfo> members() {
+        return parts.known.members();
+    }
+
+    @Override
+    public boolean isLearner() {
+        return parts.isLearner();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> handOver(long voter) {
+        return parts.engine.handOver(member -> member == voter);
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> change(MemberChange change) {
+        return parts.change(change);
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> change(AccessChange change) {
+        return onceCaughtUp(() -> parts.keyspace.propose(new Command.ChangeAccess(change)));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request) {
+        return parts.clients.onceCaughtUp(request, failure -> failure);
+    }
+
+    @Override
+    public boolean isPartial() {
+        return parts.clients.isPartial();
+    }
+
+    @Override
+    public Access access() {
+        return parts.store.access();
+    }
+
+    @Override
+    public CompletableFuture<SnapshotContent> state() {
+        return parts.state.askForState();
+    }
+
+    @Override
+    public Counts counts() {
+        return parts.store.counts();
+    }
+
+    @Override
+    public DiskReport disk() {
+        return parts.disk();
+    }
+
+    @Override
+    public Divergence divergence() {
+        return parts.checks.divergence();
+    }
+
+    @Override
+    public Duration engineStall() {
+        return parts.engine.watchdog().stall();
+    }
+
+    @Override
+    public Outcome look(Key key) {
+        return parts.store.look(key);
+    }
+
+    @Override
+    public Survey survey() {
+        return isPartial() ? new Store(1).survey(Instant.EPOCH) : parts.keyspace.survey();
+    }
+
+    @Override
+    public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
+        return member.id() == id()
+                ? CompletableFuture.completedFuture(Optional.of(parts.ownFigures()))
+                : parts.figures.ask(
+                        new MemberInfo(member.id(), member.name(), parts.known.peerUrls(member.id()), List.of()));
+    }
+
+    @Override
+    public boolean isConnected(long other) {
+        return parts.links.isConnected(other);
+    }
+
+    @Override
+    public AppendStats appends() {
+        return parts.appends.stats();
+    }
+
+    @Override
+    public boolean wasRemoved(long id) {
+        return parts.store.members().removed().contains(id);
+    }
+
+    /// Adds what only the server knows to this member's figures. The source must not block.
+    public void report(Supplier<Vitals> vitals) {
+        parts.vitals = vitals;
+    }
+
+    @Override
+    public long history() {
+        HistoryClaim claim = parts.history.claim();
+        return claim.holds() ? claim.history().id() : 0;
+    }
+
+    /// Whether it started without data and does not count for a quorum yet.
+    public boolean lacksLog() {
+        return !parts.engine.counts();
+    }
+
+    /// The removed members that keep connecting.
+    public List<Long> removedCallers() {
+        return parts.links.removedCallers();
+    }
+
+    @Override
+    public Set<Long> voters() {
+        return parts.engine.group().voters();
+    }
+
+    int versionOf(long member) {
+        return parts.links.versionOf(member);
+    }
+
+    MemberParts parts() {
+        return parts;
+    }
+
+    MicroRaftEngine engine() {
+        return parts.engine;
+    }
+
+    /// Completes when the group has dropped this member, which should then stop.
+    public CompletableFuture<Void> gone() {
+        return parts.known.gone();
+    }
+
+    /// Runs a short task repeatedly, on the engine's thread.
+    public void repeat(Runnable task, Duration pause) {
+        parts.engine.repeat(task, pause);
+    }
+
+    /// Whether a member has been silent for this long while this one leads; for tasks of [#repeat].
+    public boolean isSilent(long member, Duration time) {
+        return parts.engine.isSilent(member, time);
+    }
+
+    /// Hands over leadership if this member has it, and stops within a few seconds. Waiting requests fail.
+    @Override
+    public void close() {
+        parts.close();
+    }
+}

@@ -1,0 +1,43 @@
+package io.muster.member;
+
+import io.muster.consensus.FrameKind;
+import io.muster.consensus.MicroRaftEngine;
+import io.muster.member.health.DiskSpaceWatch;
+import io.muster.member.health.MemoryWatch;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+
+/// What other members send, handed to the part that it is for.
+record MemberFrames(
+        MicroRaftEngine engine,
+        ReplicatedKeyspace keyspace,
+        DataChecks checks,
+        DiskSpaceWatch space,
+        MemoryWatch memory,
+        LearnerSync learners) {
+    /// @throws IllegalArgumentException when the frame is malformed
+    void receive(long from, ByteBuffer frame) {
+        try {
+            byte kind = frame.get();
+            switch (kind) {
+                case FrameKind.MESSAGE -> engine.receive(from, frame);
+                case FrameKind.SLOW_DISK_HEARTBEAT -> engine.receiveHeartbeat(from, frame.getInt());
+                case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
+                case FrameKind.CHECKSUM -> checks.received(from, frame);
+                case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());
+                case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
+                default -> keyspace.receive(from, kind, frame);
+            }
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("truncated frame", e);
+        }
+    }
+
+    private void receiveShortage(long from, ByteBuffer frame) {
+        if (frame.hasRemaining() && frame.get() == FrameKind.OF_MEMORY) {
+            memory.received(from);
+        } else {
+            space.received(from);
+        }
+    }
+}

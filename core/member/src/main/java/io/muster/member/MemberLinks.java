@@ -1,0 +1,103 @@
+package io.muster.member;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.Outbox;
+import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.member.peer.FrameReceiver;
+import io.muster.member.peer.PeerLinks;
+import io.muster.member.peer.PeerNetwork;
+import io.muster.member.peer.PeerSettings;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// A member's links to the other members. They open after the engine exists; frames sent earlier are lost.
+///
+/// A member that does not support the cluster version counts as disconnected, so it gets nothing that it cannot
+/// read and does not join the Raft group.
+final class MemberLinks implements Outbox {
+    private final IntSupplier clusterVersion;
+    private volatile @Nullable PeerLinks links;
+    private volatile Set<Long> excluded = Set.of();
+    private volatile boolean muted;
+
+    MemberLinks(IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
+    }
+
+    void open(PeerNetwork network, PeerSettings settings, FrameReceiver receiver, MeterRegistry meters) {
+        links = network.connect(settings, receiver, meters);
+    }
+
+    /// See [PeerLinks#follow].
+    void follow(Set<Long> members) {
+        PeerLinks open = links;
+        if (open != null) {
+            open.follow(members);
+        }
+    }
+
+    /// Treats exactly these members as disconnected, because they belong to other histories.
+    void exclude(Set<Long> members) {
+        excluded = members;
+    }
+
+    /// Drops all further frames, so that this member counts for no quorum.
+    void mute() {
+        muted = true;
+    }
+
+    /// See [PeerLinks#isDisplaced].
+    boolean isDisplaced(long member) {
+        PeerLinks open = links;
+        return open != null && open.isDisplaced(member);
+    }
+
+    /// Whether there is a connection, even to a member that counts as disconnected.
+    boolean isUp(long member) {
+        PeerLinks open = links;
+        return open != null && open.isConnected(member);
+    }
+
+    /// See [PeerLinks#removedCallers].
+    List<Long> removedCallers() {
+        PeerLinks open = links;
+        return open == null ? List.of() : open.removedCallers();
+    }
+
+    void close() {
+        PeerLinks open = links;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    @Override
+    public boolean send(long to, ByteBuffer frame) {
+        PeerLinks open = links;
+        return open != null && !muted && isAdmitted(to) && open.send(to, frame);
+    }
+
+    @Override
+    public boolean isConnected(long to) {
+        PeerLinks open = links;
+        return open != null && open.isConnected(to) && isAdmitted(to);
+    }
+
+    @Override
+    public int versionOf(long member) {
+        PeerLinks open = links;
+        return open == null || isExcluded(member) ? 0 : open.versionOf(member);
+    }
+
+    private boolean isAdmitted(long member) {
+        int version = clusterVersion.getAsInt();
+        return version == ClusterRecord.FIRST_VERSION ? !isExcluded(member) : versionOf(member) >= version;
+    }
+
+    private boolean isExcluded(long member) {
+        return !excluded.isEmpty() && excluded.contains(member);
+    }
+}

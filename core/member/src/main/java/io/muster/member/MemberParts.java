@@ -1,0 +1,321 @@
+package io.muster.member;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.AppendMeter;
+import io.muster.consensus.EngineSettings;
+import io.muster.consensus.ForcedGroup;
+import io.muster.consensus.MemberRole;
+import io.muster.consensus.MicroRaftEngine;
+import io.muster.host.loop.Scheduler;
+import io.muster.host.process.ProcessMeters;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.store.Store;
+import io.muster.member.cluster.Membership;
+import io.muster.member.health.DigestLog;
+import io.muster.member.health.DiskMeters;
+import io.muster.member.health.DiskReport;
+import io.muster.member.health.DiskSpaceWatch;
+import io.muster.member.health.MemoryWatch;
+import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.PeerFigures;
+import io.muster.member.peer.PeerSettings;
+import io.muster.member.peer.Vitals;
+import io.muster.member.v3.V3Log;
+import io.muster.storage.Storage;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The parts of a [Member]: this class connects, starts, ticks and stops them.
+final class MemberParts {
+    private static final Logger LOG = LoggerFactory.getLogger(Member.class);
+    private static final Duration TICK = Duration.ofMillis(50);
+
+    final Membership membership;
+    private final RaftSettings settings;
+    final Storage storage;
+    final Store store;
+    final MemberLinks links;
+    private final Scheduler scheduler;
+    final AppendMeter appends;
+    final ReplicatedKeyspace keyspace;
+    final ReplicatedState state;
+    final V3Replica v3;
+    final MicroRaftEngine engine;
+    final ClientKeyspace clients;
+    private final DiskSpaceWatch space;
+    private final MemoryWatch memory;
+    final DataChecks checks;
+    private final MemberPublisher publisher;
+    private final ClockSetter clockSetter;
+    private final ExpiryTimer expiry;
+    final KnownMembers known;
+    private final Reconfiguration reconfiguration;
+    private final PendingGroupChanges groupChanges;
+    private final LearnerSync learners;
+    final PeerFigures figures;
+    private final VersionRaiser versions;
+    private final VersionGuard versionGuard;
+    private final MemberTracker tracker;
+    final OwnHistory history;
+    private final HistoryWatch histories;
+    private final AddressMover mover;
+    volatile @Nullable Supplier<Vitals> vitals;
+
+    MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
+        this.scheduler = machine.scheduler();
+        this.appends = new AppendMeter(scheduler::nanoTime);
+        this.membership = settings.membership();
+        this.settings = settings.raft();
+        this.storage = storage;
+        long forced = ForcedGroup.lastIndex(storage);
+        this.store = new Store(this.settings.watchHistory());
+        this.links = new MemberLinks(this::clusterVersion);
+        long self = membership.self().id();
+        Duration election = this.settings.election();
+        // As in etcd: five seconds for the disk and the network, plus two election timeouts.
+        long patience = Duration.ofSeconds(5).plus(election).plus(election).toNanos();
+        LogClock clock = new LogClock(settings.clock(), scheduler::nanoTime);
+        this.keyspace = new ReplicatedKeyspace(self, store, clock, links, patience, election.toNanos(), scheduler);
+        this.state = new ReplicatedState(self, store, clock, keyspace);
+        EngineSettings engineSettings =
+                new EngineSettings(this.settings.heartbeat(), election, this.settings.snapshotCount(), machine.sizes());
+        this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, state, scheduler, machine.halt());
+        this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
+        this.space = new DiskSpaceWatch(
+                self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
+        this.memory = new MemoryWatch(
+                self,
+                machine.heap(),
+                () -> store.index() + state.v3Mark().index(),
+                () -> engine.group().members(),
+                links,
+                scheduler,
+                engine::relieveMemory);
+        keyspace.servedBy(engine, space, memory);
+        this.history = new OwnHistory(storage, store, engine);
+        this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
+        this.v3 = new V3Replica(new V3Replica.Setup(
+                machine,
+                storage,
+                engine,
+                store,
+                keyspace,
+                patience,
+                this.settings.maxClusterVersion() < V3Log.CLUSTER_VERSION ? 0 : 2 * election.toNanos(),
+                this::raiseForV3,
+                () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
+                new DigestLog(),
+                new CompletableFuture<>(),
+                meters));
+        this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
+        state.connect(history, v3, versionGuard);
+        this.checks = new DataChecks(
+                this.settings.checks(),
+                store,
+                keyspace,
+                state,
+                v3.digests(),
+                engine,
+                storage,
+                links,
+                histories::strangers,
+                scheduler);
+        if (settings.written() != null) {
+            state.knows(settings.written().takeFor(storage));
+        }
+        new RaftMeters(self, engine, keyspace).bindTo(meters);
+        ProcessMeters.gauge(
+                "etcd_server_is_learner", "1 while this member is a learner.", () -> isLearner() ? 1 : 0, meters);
+        new DiskMeters(this::disk).bindTo(meters);
+        memory.bindTo(meters);
+        checks.bindTo(meters);
+        this.publisher = new MemberPublisher(
+                membership.clusterId(), membership.self(), store, keyspace, engine, state::snapshotsLoaded);
+        this.expiry = new ExpiryTimer(store, keyspace, clock, this::leads);
+        this.mover = new AddressMover(storage, store, keyspace, engine, this::decide);
+        this.known = new KnownMembers(
+                storage.identity(),
+                this.settings.maxClusterVersion(),
+                store,
+                engine::group,
+                clients,
+                () -> engine.status().leaderId(),
+                this::change,
+                this::ownFigures,
+                mover::pending,
+                () -> forced > 0 && engine.status().index() < forced);
+        // Members that a forced start has left behind could still commit writes until they have stopped.
+        var _ = known.gone().thenRun(links::mute);
+        this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
+        versionGuard.bindTo(meters);
+        this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
+        this.tracker = new MemberTracker(store, engine, links, known, storage);
+        this.figures = new PeerFigures(settings.peerPort().calling());
+        this.groupChanges = new PendingGroupChanges(engine::group, patience, scheduler);
+        this.learners = new LearnerSync(engine, links, store, keyspace, election, patience, scheduler);
+        this.reconfiguration = new Reconfiguration(
+                self, engine, store::members, known::members, links::isConnected, known::thisMemberIsGone);
+        try {
+            v3.recover();
+            links.open(
+                    machine.network(),
+                    new PeerSettings(membership.clusterId(), self, settings.peerPort(), known, election),
+                    new HistoryGate(
+                            history,
+                            histories,
+                            engine,
+                            store,
+                            new MemberFrames(engine, keyspace, checks, space, memory, learners)::receive),
+                    meters);
+        } catch (RuntimeException e) {
+            v3.close();
+            throw e;
+        }
+        CompletableFuture<Void> started = engine.start();
+        while (!scheduler.await(started, election)) {
+            reportRecovery();
+        }
+        if (started.isCompletedExceptionally()) {
+            v3.close();
+            engine.close();
+            links.close();
+        }
+        started.join();
+        engine.execute(v3::started);
+        engine.repeat(this::tick, TICK);
+        space.start();
+        memory.start();
+        checks.start(election.multipliedBy(3));
+    }
+
+    private void reportRecovery() {
+        long applied = engine.status().index();
+        storage.recovered()
+                .snapshot()
+                .filter(snapshot -> applied < snapshot.meta().index())
+                .ifPresentOrElse(
+                        snapshot -> LOG.info(
+                                "loading the snapshot index={} bytes={}",
+                                snapshot.meta().index(),
+                                snapshot.length()),
+                        () -> LOG.info("applying the log, up to entry {} so far", applied));
+    }
+
+    /// See [MemberView#change(MemberChange)].
+    CompletableFuture<CommandOutcome> change(MemberChange change) {
+        return clients.onceCaughtUp(() -> propose(change), failure -> failure);
+    }
+
+    CompletableFuture<CommandOutcome> propose(MemberChange change) {
+        return switch (change) {
+            case MemberChange.Remove(long id)
+            when id == membership.self().id() -> groupChanges.ofSelf(decide(change), known.gone());
+            case MemberChange.Remove(long id) ->
+                decide(change)
+                        .thenCompose(outcome ->
+                                groupChanges.await(group -> !group.members().contains(id), outcome));
+            case MemberChange.Promote(long id) ->
+                learners.ifInSync(id, () -> decide(change))
+                        .thenCompose(outcome ->
+                                groupChanges.await(group -> group.voters().contains(id), outcome));
+            default -> decide(change);
+        };
+    }
+
+    private CompletableFuture<CommandOutcome> decide(MemberChange change) {
+        return keyspace.propose(new Command.ChangeMembers(change, known.born(), settings.strictReconfigCheck()));
+    }
+
+    boolean isLearner() {
+        long self = membership.self().id();
+        MemberInfo stored = store.members().present().get(self);
+        // A new member knows it from its peers, before it has received the log.
+        return stored != null
+                ? stored.learner()
+                : membership.members().stream().anyMatch(member -> member.id() == self && member.learner());
+    }
+
+    DiskReport disk() {
+        Failure refusal = space.refusal();
+        refusal = refusal == null ? v3.obstacle() : refusal;
+        return new DiskReport(
+                engine.slowDisk(), storage.freeSpace().bytes(), refusal == null ? memory.refusal() : refusal);
+    }
+
+    /// See [Member#close].
+    void close() {
+        if (leads()) {
+            handOver();
+        }
+        space.close();
+        memory.close();
+        checks.close();
+        // First, so that the engine does not wait for a copy of the v3 store.
+        v3.close();
+        engine.close();
+        keyspace.close();
+        groupChanges.close();
+        learners.close();
+        figures.close();
+        links.close();
+        storage.close();
+    }
+
+    MemberFigures ownFigures() {
+        Supplier<Vitals> source = vitals;
+        return disk().figures(engine.status().index(), source == null ? null : source.get());
+    }
+
+    private int clusterVersion() {
+        return store.cluster().version();
+    }
+
+    private void raiseForV3() {
+        versions.raiseWithoutUnstarted();
+    }
+
+    private boolean leads() {
+        return engine.status().role() == MemberRole.LEADER;
+    }
+
+    private void handOver() {
+        Duration limit = settings.election().plus(settings.election());
+        if (!scheduler.await(engine.handOver(member -> !space.isShort(member)), limit)) {
+            LOG.info("leadership was not handed over in time");
+        }
+    }
+
+    // Members that are short of space report it at each look. Any other member may take the lead.
+    private void afterLookAtSpace() {
+        engine.retrySnapshot();
+        if (space.isShort() && leads()) {
+            var _ = engine.handOver(member -> !space.isShort(member));
+        }
+    }
+
+    private void tick() {
+        histories.tick();
+        state.tick();
+        keyspace.tick();
+        v3.tick();
+        versionGuard.tick();
+        versions.tick(state.v3Mark().isInUse());
+        publisher.tick();
+        clockSetter.tick();
+        expiry.tick();
+        reconfiguration.tick();
+        groupChanges.tick();
+        learners.tick();
+        tracker.tick();
+        mover.tick();
+        checks.tick();
+    }
+}

@@ -1,0 +1,69 @@
+package io.muster.member;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.os.Reason;
+import io.muster.member.cluster.Membership;
+import io.muster.storage.Disk;
+import io.muster.storage.MemberFiles;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.MeteredDisk;
+import io.muster.storage.Storage;
+import io.muster.storage.UnusableDataDir;
+import java.io.IOException;
+
+/// Opens the data directory of a starting member.
+final class MemberStorage {
+    private MemberStorage() {}
+
+    /// @throws UnusableDataDir when the member cannot start from the directory
+    static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
+        if (settings.forceNewCluster()) {
+            try (Storage storage = open(settings, machine, machine.disk())) {
+                RestoredStart.force(
+                        storage,
+                        machine.scheduler().random(),
+                        settings.clock().instant(),
+                        settings.raft().maxClusterVersion(),
+                        settings.written() != null);
+            } catch (IOException e) {
+                throw new UnusableDataDir(
+                        "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);
+            }
+        }
+        Disk disk = new MeteredDisk(machine.disk(), meters);
+        Storage opened = open(settings, machine, disk);
+        if (!RestoredStart.isFirst(opened)) {
+            return opened;
+        }
+        try (opened) {
+            RestoredStart.raiseTerm(opened, settings.clock().instant());
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot write to " + settings.data().dataDir() + ": " + Reason.of(e), e);
+        }
+        return open(settings, machine, disk);
+    }
+
+    private static Storage open(MemberSettings settings, Machine machine, Disk disk) {
+        Membership membership = settings.membership();
+        MemberIdentity wanted = new MemberIdentity(
+                membership.clusterId(), membership.self().id(), membership.members(), membership.founders());
+        MemberFiles files =
+                machine.files().open(settings.data().dataDir(), settings.data().walDir(), wanted);
+        try {
+            VersionGuard.check(
+                    files.identity(), settings.raft(), settings.data().dataDir());
+            return Storage.open(files, disk, machine.segments(), settings.data().retention());
+        } catch (RuntimeException e) {
+            closeAfter(e, files);
+            throw e;
+        }
+    }
+
+    static void closeAfter(RuntimeException fault, AutoCloseable opened) {
+        try {
+            opened.close();
+        } catch (Exception e) {
+            fault.addSuppressed(e);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.muster.member;
+
+import io.muster.consensus.Group;
+import io.muster.consensus.MicroRaftEngine;
+import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.store.Store;
+import io.muster.storage.Storage;
+import java.util.List;
+
+/// Keeps the links and the data directory's list of members in step with the cluster.
+final class MemberTracker {
+    private final Store store;
+    private final MicroRaftEngine engine;
+    private final MemberLinks links;
+    private final KnownMembers known;
+    private final Storage storage;
+    private ClusterMembers followed = ClusterMembers.NONE;
+    private long followedSince;
+    private List<MemberInfo> remembered = List.of();
+
+    MemberTracker(Store store, MicroRaftEngine engine, MemberLinks links, KnownMembers known, Storage storage) {
+        this.store = store;
+        this.engine = engine;
+        this.links = links;
+        this.known = known;
+        this.storage = storage;
+    }
+
+    /// Call often, on the engine's thread.
+    void tick() {
+        ClusterMembers members = store.members();
+        Group group = engine.group();
+        if (!members.equals(followed) || group.sinceIndex() != followedSince) {
+            followed = members;
+            followedSince = group.sinceIndex();
+            links.follow(group.members());
+            rememberMembers();
+        }
+    }
+
+    private void rememberMembers() {
+        List<MemberInfo> members = known.members();
+        if (members.stream()
+                        .anyMatch(member -> member.id() == storage.identity().memberId())
+                && !members.equals(remembered)) {
+            remembered = members;
+            engine.watchdog().excuse(() -> storage.remember(members));
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.muster.member.cluster;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.muster.keyspace.membership.MemberInfo;
+import java.io.IOException;
+import java.util.List;
+
+/// The messages of `--join`, as JSON on a member's client port. Status 409 means that a request conflicts with a
+/// member, and 503 that it may succeed later.
+public final class JoinProtocol {
+    /// Takes a [Candidate], changes nothing, and returns a [JoinPlan].
+    public static final String PLAN = "/muster/join/plan";
+
+    /// Takes a [JoinOrder], and returns [Admitted] if its plan still holds.
+    public static final String COMMIT = "/muster/join";
+
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .enable(
+                    DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES,
+                    DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES);
+
+    private JoinProtocol() {}
+
+    /// A server without data.
+    public record Candidate(String name, List<String> peerUrls) {
+        public Candidate {
+            if (name.isEmpty() || peerUrls.isEmpty()) {
+                throw new IllegalArgumentException("a name and a peer URL are required");
+            }
+            peerUrls = peerUrls.stream().map(PeerUrl::check).sorted().toList();
+        }
+
+        public boolean sharesUrlWith(MemberInfo member) {
+            return member.peerUrls().stream().anyMatch(peerUrls::contains);
+        }
+
+        public boolean matches(MemberInfo member) {
+            return member.name().equals(name) || sharesUrlWith(member);
+        }
+    }
+
+    /// What a join would do.
+    ///
+    /// @param replaces the ID of the unreachable member that it removes; 0 for none
+    public record JoinPlan(long clusterId, long history, long replaces, List<MemberInfo> members) {
+        public boolean hasHistoryOf(JoinPlan other) {
+            return clusterId == other.clusterId && history == other.history;
+        }
+
+        public boolean hasEffectOf(JoinPlan other) {
+            return hasHistoryOf(other) && replaces == other.replaces;
+        }
+    }
+
+    /// The request to carry out a plan.
+    public record JoinOrder(Candidate candidate, JoinPlan plan) {}
+
+    /// The new member's ID, and all members including it.
+    public record Admitted(long id, List<MemberInfo> members) {}
+
+    public static String write(Record message) {
+        return JSON.valueToTree(message).toString();
+    }
+
+    /// Reads a message.
+    ///
+    /// @throws IOException when it is malformed
+    public static <T extends Record> T read(byte[] body, Class<T> type) throws IOException {
+        T message = JSON.readValue(body, type);
+        if (message == null) {
+            throw new IOException("the message is null");
+        }
+        return message;
+    }
+}

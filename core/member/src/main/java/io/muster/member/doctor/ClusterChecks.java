@@ -1,0 +1,146 @@
+package io.muster.member.doctor;
+
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.doctor.Examination.Observed;
+import io.muster.member.peer.Vitals;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// The checks of the cluster as a whole.
+final class ClusterChecks {
+    private static final String COMPACT =
+            "delete keys and run etcdctl compaction REVISION, or raise --quota-backend-bytes";
+    private static final int QUOTA_WARNING_PERCENT = 80;
+
+    private final Examination cluster;
+    private final List<Vitals> vitals;
+    private final List<Problem> found = new ArrayList<>();
+
+    private ClusterChecks(Examination cluster) {
+        this.cluster = cluster;
+        this.vitals = cluster.members().stream()
+                .flatMap(each -> each.vitals().stream())
+                .toList();
+    }
+
+    static List<Problem> of(Examination cluster) {
+        ClusterChecks checks = new ClusterChecks(cluster);
+        checks.voters();
+        checks.removedMembers();
+        checks.store();
+        checks.versions();
+        checks.authentication();
+        return checks.found;
+    }
+
+    private void voters() {
+        List<Observed> voters = cluster.members().stream()
+                .filter(each -> cluster.voters().contains(each.info().id()))
+                .toList();
+        long reachable = voters.stream()
+                .filter(each ->
+                        each.connected() && !each.vitals().map(Vitals::lacksLog).orElse(false))
+                .count();
+        int needed = voters.size() / 2 + 1;
+        if (!cluster.quorum()) {
+            error(
+                    "quorum",
+                    "no quorum: " + reachable + " of " + voters.size() + " voters are reachable and have data, and "
+                            + needed + " must agree",
+                    reachable >= needed
+                            ? "run etcdctl doctor again after the election; if this persists, read the members' logs"
+                            : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
+        }
+        // A member that is joining gets its vote without further commands.
+        boolean settled =
+                cluster.members().stream().allMatch(each -> each.info().learner() || voters.contains(each));
+        if (settled && voters.size() % 2 == 0) {
+            warning(
+                    "member-count",
+                    voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
+                    "add a member with etcd --join CLIENT-URLS, or remove one with etcdctl member remove ID");
+        }
+    }
+
+    private void removedMembers() {
+        List<String> running = vitals.stream()
+                .flatMap(each -> each.removedCallers().stream())
+                .map(Long::toHexString)
+                .distinct()
+                .sorted()
+                .toList();
+        if (!running.isEmpty()) {
+            error(
+                    "removed-members",
+                    "the removed members " + running + " still run, and may serve clients as a second cluster",
+                    "find their addresses in the members' logs; stop them, move their data directories away, and start them with --join");
+        }
+    }
+
+    private void store() {
+        List<String> alarms =
+                vitals.stream().flatMap(each -> each.alarms().stream()).toList();
+        int used = vitals.stream().mapToInt(Vitals::quotaPercent).max().orElse(0);
+        if (alarms.contains("NOSPACE")) {
+            error("quota", "the NOSPACE alarm is active, so v3 puts fail", COMPACT + "; then run etcdctl alarm disarm");
+        } else if (used >= QUOTA_WARNING_PERCENT) {
+            warning("quota", "the v3 store uses " + used + " % of its quota", COMPACT);
+        }
+        if (alarms.contains("CORRUPT")) {
+            error(
+                    "divergence",
+                    "the CORRUPT alarm is active",
+                    "replace the member that etcdctl alarm list names, then run etcdctl alarm disarm");
+        }
+    }
+
+    private void versions() {
+        Map<String, List<String>> members = new TreeMap<>();
+        for (Observed each : cluster.members()) {
+            if (each.figures() != null) {
+                String limit = each.vitals()
+                        .map(known -> " up to cluster version " + known.maxVersion())
+                        .orElse("");
+                members.computeIfAbsent(each.figures().version() + limit, _ -> new ArrayList<>())
+                        .add(each.label());
+            }
+        }
+        if (members.size() > 1) {
+            warning(
+                    "versions",
+                    "mixed versions: "
+                            + members.entrySet().stream()
+                                    .map(entry -> entry.getKey() + " on " + String.join(", ", entry.getValue()))
+                                    .collect(Collectors.joining("; ")),
+                    "install the same release everywhere, remove --max-cluster-version, and restart the members one at a time");
+        }
+    }
+
+    private void authentication() {
+        List<String> open =
+                vitals.stream().flatMap(each -> each.openApis().stream()).toList();
+        if (open.contains("v2")) {
+            warning(
+                    "auth-v2",
+                    "anyone who reaches a client port can write v2 keys",
+                    "with ETCDCTL_API=2, run etcdctl user add root, etcdctl auth enable and etcdctl -u root role remove guest; or use https client URLs with --client-cert-auth, or --enable-v2=false");
+        }
+        if (open.contains("v3")) {
+            warning(
+                    "auth-v3",
+                    "anyone who reaches a client port can write v3 keys",
+                    "with ETCDCTL_API=3, run etcdctl user add root and etcdctl auth enable; or use https client URLs with --client-cert-auth, or --enable-v3=false");
+        }
+    }
+
+    private void error(String check, String problem, String remedy) {
+        found.add(new Problem(true, check, "", problem, remedy));
+    }
+
+    private void warning(String check, String problem, String remedy) {
+        found.add(new Problem(false, check, "", problem, remedy));
+    }
+}

@@ -1,0 +1,89 @@
+package io.muster.member.doctor;
+
+import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.MemberView;
+import io.muster.member.health.Divergence;
+import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.Vitals;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The cluster as one member has just observed it.
+///
+/// @param index the Raft index that the observer had applied before it asked the others
+public record Examination(boolean quorum, long index, Divergence divergence, Set<Long> voters, List<Observed> members) {
+    private static final long QUORUM_WAIT_SECONDS = 3;
+
+    /// One member.
+    ///
+    /// @param connected whether the observer has a link to it, or is it
+    /// @param figures null if it sent none
+    /// @param askedMillis when it was asked, by the observer's monotonic clock
+    /// @param answeredMillis when it responded
+    public record Observed(
+            MemberInfo info,
+            boolean connected,
+            @Nullable MemberFigures figures,
+            long askedMillis,
+            long answeredMillis) {
+        Optional<Vitals> vitals() {
+            return Optional.ofNullable(figures).map(MemberFigures::vitals);
+        }
+
+        String label() {
+            return "member " + (info.name().isEmpty() ? info.hexId() : info.name());
+        }
+    }
+
+    /// Asks all members, which takes a few seconds at most.
+    static Examination of(MemberView member) {
+        long index = member.status().index();
+        CompletableFuture<Boolean> quorum = member.status().leaderId() == 0
+                ? CompletableFuture.completedFuture(false)
+                : member.keyspace()
+                        .get(MemberView.BARRIER)
+                        .thenApply(outcome ->
+                                !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL))
+                        .completeOnTimeout(false, QUORUM_WAIT_SECONDS, TimeUnit.SECONDS);
+        List<CompletableFuture<Observed>> asked = member.members().stream()
+                .sorted(Comparator.comparing(MemberInfo::name))
+                .map(each -> observe(member, each))
+                .toList();
+        return new Examination(
+                quorum.join(),
+                index,
+                member.divergence(),
+                member.voters(),
+                asked.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static CompletableFuture<Observed> observe(MemberView member, MemberInfo other) {
+        long asked = millis();
+        return other.id() == member.id() || member.isConnected(other.id())
+                ? member.figures(other)
+                        .thenApply(figures -> new Observed(other, true, figures.orElse(null), asked, millis()))
+                : CompletableFuture.completedFuture(new Observed(other, false, null, asked, asked));
+    }
+
+    private static long millis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /// All problems, errors first.
+    public List<Problem> findings() {
+        return Stream.concat(
+                        ClusterChecks.of(this).stream(),
+                        members.stream().flatMap(each -> MemberChecks.of(this, each).stream()))
+                .sorted(Comparator.comparing(problem -> !problem.error()))
+                .toList();
+    }
+}

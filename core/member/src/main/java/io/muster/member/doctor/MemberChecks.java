@@ -1,0 +1,209 @@
+package io.muster.member.doctor;
+
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.member.doctor.Examination.Observed;
+import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.Vitals;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+
+/// The checks of one member.
+final class MemberChecks {
+    private static final long MAX_LAG = 1000;
+    private static final long MAX_SKEW_MILLIS = 1000;
+    private static final int DISK_WARNING_PERCENT = 90;
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
+
+    private final Examination cluster;
+    private final Observed member;
+    private final List<Problem> found = new ArrayList<>();
+
+    private MemberChecks(Examination cluster, Observed member) {
+        this.cluster = cluster;
+        this.member = member;
+    }
+
+    static List<Problem> of(Examination cluster, Observed member) {
+        MemberChecks checks = new MemberChecks(cluster, member);
+        checks.presence();
+        if (member.figures() != null) {
+            checks.progress(member.figures());
+        }
+        member.vitals().ifPresent(vitals -> {
+            checks.address(vitals);
+            checks.disk(vitals);
+            checks.clock();
+            checks.certificates(vitals);
+        });
+        return checks.found;
+    }
+
+    private void presence() {
+        long id = member.info().id();
+        String remove = "etcdctl member remove " + member.info().hexId();
+        String peerUrls = String.join(",", member.info().peerUrls());
+        String replace = "stop it, move its data directory away, and start it with " + join();
+        if (cluster.divergence().otherHistory().contains(id)) {
+            error(
+                    "divergence",
+                    "has another history, or another server responds at its peer URL",
+                    "after a change of addresses, run etcdctl readdress with the same list on all members. Otherwise"
+                            + " check which server runs at " + peerUrls + "; if its data is not needed, " + replace);
+        } else if (cluster.divergence().otherData().contains(id)) {
+            error(
+                    "divergence",
+                    "has different data",
+                    cluster.divergence().inDoubt()
+                            ? "no quorum shows which member is right; compare their keys before you replace one"
+                            : replace);
+        } else if (member.connected()) {
+            if (member.vitals().isEmpty()) {
+                warning(
+                        "unchecked",
+                        "is connected, but has not reported its state",
+                        "run etcdctl doctor again; if it runs an earlier release, upgrade it");
+            }
+        } else if (cluster.members().stream()
+                .flatMap(each -> each.vitals().stream())
+                .anyMatch(vitals -> vitals.connected().contains(id))) {
+            error(
+                    "member-down",
+                    "is reachable from only some members",
+                    "check the network and the peer certificates: curl "
+                            + member.info().peerUrls().getFirst()
+                            + "/version from each member. If its address has changed: ETCDCTL_API=2 etcdctl member update "
+                            + member.info().hexId() + " URL");
+        } else if (member.info().name().isEmpty()) {
+            error(
+                    "member-down",
+                    "has never started at " + peerUrls,
+                    "start it"
+                            + (cluster.quorum()
+                                    ? " with " + join() + ". If that URL is wrong: ETCDCTL_API=2 etcdctl member update "
+                                            + member.info().hexId() + " URL. To retire it: " + remove
+                                    : ""));
+        } else {
+            error(
+                    "member-down",
+                    "is unreachable at " + peerUrls,
+                    "start its service"
+                            + (cluster.quorum()
+                                    ? ". If its data is lost, start it with " + join() + ". To retire it: " + remove
+                                    : ""));
+        }
+    }
+
+    private String join() {
+        return cluster.members().stream()
+                .filter(each -> each.connected() && !each.equals(member))
+                .flatMap(each -> each.info().clientUrls().stream().limit(1))
+                .reduce((a, b) -> a + "," + b)
+                .map(urls -> "--join " + urls)
+                .orElse("--join CLIENT-URLS");
+    }
+
+    private void progress(MemberFigures figures) {
+        long lag = cluster.index() - figures.index();
+        if (lag > MAX_LAG
+                || member.vitals().map(Vitals::lacksLog).orElse(false)
+                || (cluster.quorum() && member.info().name().isEmpty())) {
+            warning(
+                    "lag",
+                    lag > MAX_LAG ? "is " + lag + " entries behind" : "is still joining",
+                    "stop no other member until it has caught up; if it does not, check its log, disk (iostat -x 1) and network");
+        }
+        if (figures.trouble().isEmpty()) {
+            return;
+        }
+        if (member.vitals().map(Vitals::refusesWrites).orElse(false)) {
+            error(
+                    "writes-refused",
+                    "refuses writes: " + figures.trouble(),
+                    "free disk space (df -h DATA-DIR) or memory on the member that is short of it; writes resume without a restart");
+        } else {
+            warning("slow-disk", "reports that " + figures.trouble(), "find what else uses the disk with iostat -x 1");
+        }
+    }
+
+    private void address(Vitals vitals) {
+        if (member.info()
+                .peerUrls()
+                .getFirst()
+                .contains("//moving-" + member.info().hexId() + ".invalid")) {
+            warning(
+                    "peer-url",
+                    "waits for its new peer URL, which another member still has",
+                    "start that member after etcdctl readdress, or remove it");
+        } else if (!vitals.peerUrls().isEmpty()
+                && !Set.copyOf(vitals.peerUrls())
+                        .equals(Set.copyOf(member.info().peerUrls()))) {
+            String configured = String.join(",", vitals.peerUrls());
+            warning(
+                    "peer-url",
+                    "is listed at " + String.join(",", member.info().peerUrls()) + ", but configured for " + configured,
+                    "correct --initial-advertise-peer-urls, or run ETCDCTL_API=2 etcdctl member update "
+                            + member.info().hexId() + " " + configured);
+        }
+    }
+
+    private void disk(Vitals vitals) {
+        if (vitals.diskPercent() >= DISK_WARNING_PERCENT) {
+            warning(
+                    "disk-space",
+                    "has a disk that is " + vitals.diskPercent() + " % full",
+                    "enlarge it or delete other files; to shrink the v3 store, run etcdctl compaction REVISION and etcdctl defrag");
+        }
+    }
+
+    // The median clock counts as right. The time that the responses took is not counted as skew.
+    private void clock() {
+        List<Observed> clocks = cluster.members().stream()
+                .filter(each -> each.vitals().isPresent())
+                .sorted(Comparator.comparingLong(MemberChecks::leastOffset))
+                .toList();
+        Observed median = clocks.get(clocks.size() / 2);
+        long ahead = leastOffset(member) - greatestOffset(median);
+        long behind = leastOffset(median) - greatestOffset(member);
+        if (Math.max(ahead, behind) > MAX_SKEW_MILLIS) {
+            warning(
+                    "clock",
+                    "has a clock that is " + Math.round(Math.max(ahead, behind) / 1e3) + " s "
+                            + (ahead > 0 ? "ahead of " : "behind ") + median.label(),
+                    "run timedatectl set-ntp true on every machine");
+        }
+    }
+
+    private static long leastOffset(Observed each) {
+        return each.vitals().orElseThrow().clockMillis() - each.answeredMillis();
+    }
+
+    private static long greatestOffset(Observed each) {
+        return each.vitals().orElseThrow().clockMillis() - each.askedMillis();
+    }
+
+    private void certificates(Vitals vitals) {
+        Instant now = Instant.ofEpochMilli(vitals.clockMillis());
+        vitals.expiries().forEach((flag, seconds) -> {
+            Instant end = Instant.ofEpochSecond(seconds);
+            String remedy =
+                    "renew it and overwrite the file of --" + flag + "; the member reloads it without a restart";
+            if (end.isBefore(now)) {
+                error(flag, "has a certificate that expired at " + end, remedy);
+            } else if (end.isBefore(now.plus(EXPIRY_WARNING))) {
+                warning(flag, "has a certificate that expires at " + end, remedy);
+            }
+        });
+    }
+
+    private void error(String check, String problem, String remedy) {
+        found.add(new Problem(true, check, member.info().hexId(), member.label() + " " + problem, remedy));
+    }
+
+    private void warning(String check, String problem, String remedy) {
+        found.add(new Problem(false, check, member.info().hexId(), member.label() + " " + problem, remedy));
+    }
+}

@@ -1,0 +1,42 @@
+package io.muster.member.health;
+
+import io.muster.host.process.ProcessMeters;
+import io.muster.host.process.ProductVersion;
+import io.muster.keyspace.Failure;
+import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.Vitals;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// The state of a member's disk.
+///
+/// @param slow the log's wait for the disk, at present or in the last ten seconds, if it is above a second;
+///     otherwise zero
+/// @param freeBytes free space for the log and the snapshots
+/// @param refusal the response to writes while disk space or memory is short; null when writes are accepted
+public record DiskReport(
+        Duration slow, long freeBytes, @Nullable Failure refusal) {
+    /// What is wrong, in a line; empty when nothing is.
+    public String trouble() {
+        if (refusal != null) {
+            return refusal.cause();
+        }
+        return slow.isZero() ? "" : "the disk is slow: writing to the log took " + slow.toMillis() + " ms";
+    }
+
+    /// What a member with this disk tells people of itself.
+    ///
+    /// @param index the Raft index that it applied last
+    public MemberFigures figures(long index, @Nullable Vitals vitals) {
+        String remedy = refusal == null && !slow.isZero()
+                ? "; stop what else uses it, or move the log to a faster one with --wal-dir"
+                : "";
+        return new MemberFigures(
+                ProductVersion.muster(),
+                index,
+                (long) ProcessMeters.residentBytes(),
+                freeBytes,
+                trouble() + remedy,
+                vitals);
+    }
+}

@@ -1,0 +1,74 @@
+package io.muster.member.health;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.Comparator;
+import java.util.Optional;
+
+/// The part of the heap that holds long-lived objects.
+public interface Heap {
+    /// The capacity in bytes.
+    long mostBytes();
+
+    /// The bytes in use, including garbage.
+    long usedBytes();
+
+    /// The bytes that were in use after the last full collection; 0 before the first.
+    long liveBytes();
+
+    /// Runs a full collection, which pauses the process.
+    void collect();
+
+    /// The heap of this process: its old generation, with any collector.
+    static Heap ofProcess() {
+        return new OldGeneration(ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
+                .max(Comparator.comparingLong(pool -> pool.getUsage().getMax())));
+    }
+
+    /// Another program's heap, whose use says nothing about the member. It never counts as full.
+    record Unmanaged(long mostBytes) implements Heap {
+        @Override
+        public long usedBytes() {
+            return 0;
+        }
+
+        @Override
+        public long liveBytes() {
+            return 0;
+        }
+
+        @Override
+        public void collect() {}
+    }
+
+    /// The old generation. Long-lived objects move there, and it is measured after each full collection.
+    ///
+    /// @param pool empty when the collector does not report one; the heap then seems to be empty
+    record OldGeneration(Optional<MemoryPoolMXBean> pool) implements Heap {
+        @Override
+        public long mostBytes() {
+            long most = pool.map(old -> old.getUsage().getMax()).orElse(0L);
+            return most > 0 ? most : Runtime.getRuntime().maxMemory();
+        }
+
+        @Override
+        public long usedBytes() {
+            return pool.map(old -> old.getUsage().getUsed()).orElse(0L);
+        }
+
+        @Override
+        public long liveBytes() {
+            return pool.map(MemoryPoolMXBean::getCollectionUsage)
+                    .map(MemoryUsage::getUsed)
+                    .orElse(0L);
+        }
+
+        @Override
+        public void collect() {
+            System.gc();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.muster.member.peer;
+
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberInfo;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/// The cluster as one member knows it. Every method may be called from any thread, and none blocks.
+public interface ClusterView {
+    /// All members, including this one.
+    List<MemberInfo> members();
+
+    /// The URLs at which to dial a member; empty for an unknown one.
+    default List<String> peerUrls(long id) {
+        return members().stream()
+                .filter(member -> member.id() == id)
+                .findFirst()
+                .map(MemberInfo::peerUrls)
+                .orElse(List.of());
+    }
+
+    /// The ids of the founders, including removed ones. A new member's log starts with them.
+    List<Long> founders();
+
+    /// Whether the member's removal is committed and the Raft group has dropped it.
+    boolean isGone(long id);
+
+    /// Records that the other members have removed this one.
+    void thisMemberIsGone();
+
+    /// The cluster version, as far as this member has applied the log.
+    int version();
+
+    /// The highest cluster version that this member supports.
+    int supportedVersion();
+
+    Keyspace keyspace();
+
+    /// The users, the roles and the state of access control.
+    Access access();
+
+    /// The id of the leader; 0 when none is known.
+    long leaderId();
+
+    /// What this member tells of itself.
+    MemberFigures figures();
+
+    /// Changes the members. Completes when the keyspace has applied the change and a removed member has left
+    /// the Raft group.
+    CompletableFuture<CommandOutcome> change(MemberChange change);
+}

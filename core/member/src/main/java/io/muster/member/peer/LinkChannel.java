@@ -1,0 +1,118 @@
+package io.muster.member.peer;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import javax.net.ssl.SSLEngine;
+import tlschannel.ClientTlsChannel;
+import tlschannel.NeedsReadException;
+import tlschannel.TlsChannel;
+import tlschannel.WouldBlockException;
+
+/// The byte stream of a link, plain or with TLS. It does not block, and one thread may read while another
+/// writes.
+sealed interface LinkChannel {
+    /// Writes as many bytes as the connection accepts at once, and returns their number.
+    int write(ByteBuffer bytes) throws IOException;
+
+    /// Whether all written bytes have left this process. If not, call [#write] again when the connection
+    /// accepts more, even without new bytes.
+    boolean isSent();
+
+    /// Whether the remaining bytes wait for a response of the other side, as in a handshake.
+    boolean awaitsAnswer();
+
+    /// Reads the available bytes. Returns their number, or -1 after the end.
+    int read(ByteBuffer bytes) throws IOException;
+
+    /// The underlying socket.
+    SocketChannel channel();
+
+    /// Closes the connection.
+    void close() throws IOException;
+
+    /// A connection without encryption.
+    record Plain(SocketChannel channel) implements LinkChannel {
+        @Override
+        public int write(ByteBuffer bytes) throws IOException {
+            return channel.write(bytes);
+        }
+
+        @Override
+        public boolean isSent() {
+            return true;
+        }
+
+        @Override
+        public boolean awaitsAnswer() {
+            return false;
+        }
+
+        @Override
+        public int read(ByteBuffer bytes) throws IOException {
+            return channel.read(bytes);
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+
+    /// A connection with TLS. The first read or write starts the handshake.
+    final class Secured implements LinkChannel {
+        private final SocketChannel channel;
+        private final TlsChannel tls;
+        private volatile boolean sent = true;
+        private volatile boolean awaitsAnswer;
+
+        Secured(SocketChannel channel, SSLEngine engine) {
+            this.channel = channel;
+            this.tls = ClientTlsChannel.newBuilder(channel, engine).build();
+        }
+
+        @Override
+        public int write(ByteBuffer bytes) throws IOException {
+            int before = bytes.remaining();
+            try {
+                // Called even without new bytes, because encrypted ones may be waiting.
+                tls.write(bytes);
+                sent = true;
+                awaitsAnswer = false;
+            } catch (WouldBlockException e) {
+                sent = false;
+                awaitsAnswer = e instanceof NeedsReadException;
+            }
+            return before - bytes.remaining();
+        }
+
+        @Override
+        public boolean isSent() {
+            return sent;
+        }
+
+        @Override
+        public boolean awaitsAnswer() {
+            return awaitsAnswer;
+        }
+
+        @Override
+        public int read(ByteBuffer bytes) throws IOException {
+            try {
+                return tls.read(bytes);
+            } catch (WouldBlockException e) {
+                return 0;
+            }
+        }
+
+        @Override
+        public SocketChannel channel() {
+            return channel;
+        }
+
+        @Override
+        public void close() throws IOException {
+            tls.close();
+        }
+    }
+}

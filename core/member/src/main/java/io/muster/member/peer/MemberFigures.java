@@ -1,0 +1,19 @@
+package io.muster.member.peer;
+
+import org.jspecify.annotations.Nullable;
+
+/// What a member tells people of itself.
+///
+/// @param version the version of Muster
+/// @param index the Raft index that it applied last
+/// @param memoryBytes the memory of its process; 0 where the system does not tell
+/// @param freeBytes the space left for the log and the snapshots
+/// @param trouble what is wrong with it, and the remedy; empty when nothing is
+/// @param vitals null from an earlier release, and while the member starts
+public record MemberFigures(
+        String version,
+        long index,
+        long memoryBytes,
+        long freeBytes,
+        String trouble,
+        @Nullable Vitals vitals) {}

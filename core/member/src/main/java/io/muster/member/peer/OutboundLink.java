@@ -1,0 +1,308 @@
+package io.muster.member.peer;
+
+import io.muster.common.os.Reason;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
+import java.nio.channels.CancelledKeyException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connection on which this member sends to one other member. It is opened again whenever it breaks.
+///
+/// A sender writes to the socket itself, which saves a thread switch per frame. The link's own thread
+/// connects and writes the bytes that the socket did not accept at once. It also detects that the other side
+/// has closed the connection, or has not acknowledged anything for too long ([LinkAcknowledgements]). A frame
+/// is sent at most once: waiting frames are dropped when the connection breaks, and Raft sends its requests
+/// again.
+final class OutboundLink implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
+    private static final long WAITING_BYTES_MAX =
+            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long FIRST_PAUSE_MILLIS = 20;
+    private static final long LONGEST_PAUSE_MILLIS = 500;
+    private static final long LOOK_MILLIS = 500;
+
+    private final long peer;
+    private final LinkDialer dialler;
+    private final Supplier<List<String>> peerUrls;
+    private final Duration patience;
+    private final Runnable onVersion;
+    private final Supplier<@Nullable Greeting> greeting;
+    private final Selector selector;
+    private final Thread thread;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Queue<ByteBuffer> waiting = new ArrayDeque<>();
+    private long waitingBytes;
+    private @Nullable LinkChannel wire;
+    private @Nullable Greeting greeted;
+    private LinkAcknowledgements acknowledgements;
+    private volatile boolean connected;
+    private volatile int version;
+    private volatile boolean closed;
+    private final Set<String> faults = new HashSet<>();
+
+    /// @param peerUrls the addresses to connect to, requested for each attempt
+    /// @param patience how long an expected acknowledgement may take before the link connects again
+    /// @param onVersion called when a connection is up and its [#version] is known
+    OutboundLink(
+            long peer,
+            LinkDialer dialler,
+            Supplier<List<String>> peerUrls,
+            Duration patience,
+            Runnable onVersion,
+            Supplier<@Nullable Greeting> greeting)
+            throws IOException {
+        this.onVersion = onVersion;
+        this.greeting = greeting;
+        this.peer = peer;
+        this.dialler = dialler;
+        this.peerUrls = peerUrls;
+        this.patience = patience;
+        this.acknowledgements = new LinkAcknowledgements(patience);
+        this.selector = Selector.open();
+        this.thread = Thread.ofPlatform()
+                .name("peer-" + Long.toHexString(peer))
+                .daemon()
+                .unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    boolean isConnected() {
+        return connected;
+    }
+
+    /// See [PeerLinks#versionOf].
+    int version() {
+        return version;
+    }
+
+    /// Sends a frame, with its length first. Returns false when it was dropped. Never blocks.
+    boolean send(ByteBuffer frame) {
+        lock.lock();
+        try {
+            LinkChannel to = wire;
+            if (to == null || waitingBytes > WAITING_BYTES_MAX) {
+                return false;
+            }
+            greet(to);
+            write(to, frame);
+            return true;
+        } catch (IOException e) {
+            selector.wakeup();
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Connects at once instead of after the pause, because the other side has just shown that it is
+    /// reachable.
+    void nudge() {
+        if (!connected) {
+            selector.wakeup();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        selector.wakeup();
+        LinkChannel open;
+        lock.lock();
+        try {
+            open = wire;
+        } finally {
+            lock.unlock();
+        }
+        closeQuietly(open);
+    }
+
+    private void greet(LinkChannel to) throws IOException {
+        lock.lock();
+        try {
+            Greeting current = greeting.get();
+            if (current != null && !current.equals(greeted)) {
+                write(to, current.frame());
+                greeted = current;
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void write(LinkChannel to, ByteBuffer frame) throws IOException {
+        if (waiting.isEmpty()) {
+            to.write(frame);
+            acknowledgements.sent(System.nanoTime());
+        }
+        if (frame.hasRemaining()) {
+            waiting.add(frame);
+            waitingBytes += frame.remaining();
+            selector.wakeup();
+        } else if (!to.isSent()) {
+            selector.wakeup();
+        }
+    }
+
+    private void run() {
+        long pauseMillis = FIRST_PAUSE_MILLIS;
+        int attempt = 0;
+        try (Selector own = selector) {
+            while (!closed) {
+                try {
+                    List<String> urls = peerUrls.get();
+                    if (urls.isEmpty()) {
+                        throw new IOException("it has no peer URL");
+                    }
+                    serve(urls.get(attempt++ % urls.size()));
+                } catch (IOException | IllegalArgumentException e) {
+                    if (connected) {
+                        pauseMillis = FIRST_PAUSE_MILLIS;
+                    }
+                    down(e);
+                }
+                if (!closed) {
+                    own.select(pauseMillis);
+                    pauseMillis = Math.min(2 * pauseMillis, LONGEST_PAUSE_MILLIS);
+                }
+            }
+        } catch (IOException e) {
+            LOG.error("link to peer {} stopped: {}", Long.toHexString(peer), Reason.of(e));
+        }
+    }
+
+    private void serve(String url) throws IOException {
+        LinkChannel dialled = dialler.dial(url);
+        try {
+            SelectionKey key = dialled.channel().register(selector, SelectionKey.OP_READ);
+            ByteBuffer answers = ByteBuffer.allocate(64);
+            // The first acknowledgement came with the welcome. If TLS has buffered it, the selector cannot tell.
+            boolean acknowledged = readAcknowledgements(dialled, answers);
+            up(url, dialled, acknowledged);
+            onVersion.run();
+            while (!closed) {
+                greet(dialled);
+                selector.select(LOOK_MILLIS);
+                selector.selectedKeys().clear();
+                if (isDeaf(key.isReadable() && readAcknowledgements(dialled, answers))) {
+                    // Unsent bytes of this connection must not arrive after those of the next one.
+                    dialled.channel().setOption(StandardSocketOptions.SO_LINGER, 0);
+                    dialled.channel().close();
+                    throw new IOException("it has acknowledged nothing for " + patience.toMillis() + " ms");
+                }
+                key.interestOps(
+                        writeWaiting(dialled) ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE);
+            }
+        } catch (CancelledKeyException e) {
+            throw new IOException("the connection broke", e);
+        } finally {
+            closeQuietly(dialled);
+        }
+    }
+
+    // Returns whether there were any.
+    private boolean readAcknowledgements(LinkChannel from, ByteBuffer buffer) throws IOException {
+        int count = from.read(buffer.clear());
+        if (count < 0) {
+            throw new EOFException("it closed the connection");
+        }
+        if (count > 0) {
+            version = LinkAcknowledgements.versionIn(buffer.get(count - 1));
+        }
+        return count > 0;
+    }
+
+    private boolean isDeaf(boolean received) {
+        lock.lock();
+        try {
+            long now = System.nanoTime();
+            if (received) {
+                acknowledgements.received(now);
+            }
+            return acknowledgements.isMissing(now);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    // Returns whether everything has been written.
+    private boolean writeWaiting(LinkChannel to) throws IOException {
+        lock.lock();
+        try {
+            if (!to.isSent()) {
+                to.write(ByteBuffer.allocate(0));
+            }
+            for (ByteBuffer next = waiting.peek(); next != null; next = waiting.peek()) {
+                waitingBytes -= to.write(next);
+                acknowledgements.sent(System.nanoTime());
+                if (next.hasRemaining()) {
+                    return false;
+                }
+                waiting.remove();
+            }
+            return to.isSent();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void up(String url, LinkChannel dialled, boolean acknowledged) {
+        lock.lock();
+        try {
+            wire = dialled;
+            greeted = null;
+            acknowledgements = new LinkAcknowledgements(patience);
+            if (acknowledged) {
+                acknowledgements.received(System.nanoTime());
+            }
+            connected = true;
+        } finally {
+            lock.unlock();
+        }
+        faults.clear();
+        LOG.info("peer link up peer={} url={}", Long.toHexString(peer), url);
+    }
+
+    private void down(Exception fault) {
+        lock.lock();
+        try {
+            wire = null;
+            connected = false;
+            version = 0;
+            waiting.clear();
+            waitingBytes = 0;
+        } finally {
+            lock.unlock();
+        }
+        String message = Reason.of(fault);
+        if (!closed && faults.add(message)) {
+            LOG.warn("peer link down peer={} reason=\"{}\"", Long.toHexString(peer), message);
+        }
+    }
+
+    private static void closeQuietly(@Nullable LinkChannel wire) {
+        if (wire != null) {
+            try {
+                wire.close();
+            } catch (IOException e) {
+                LOG.debug("closing a link: {}", Reason.of(e));
+            }
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.muster.member.peer;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Set;
+
+/// A member's links to the other members, for frames in both directions. Every method may be called from any
+/// thread, and none but [#close] blocks.
+public interface PeerLinks extends AutoCloseable {
+    /// Opens links to new members and closes those to former ones.
+    ///
+    /// @param also members that are to be removed but are still in the Raft group
+    void follow(Set<Long> also);
+
+    /// Sends a frame of `Outbox.newFrame`. Returns false when it was certainly not sent.
+    boolean send(long to, ByteBuffer frame);
+
+    /// Whether there is a connection to send on.
+    boolean isConnected(long to);
+
+    /// The highest cluster version that the member supports, as announced on the current connection. It is 0
+    /// without a connection, and for builds older than cluster version 1.
+    int versionOf(long member);
+
+    /// Whether the last process that responded at the member's peer URL had another cluster ID or member ID, or
+    /// had removed this member.
+    default boolean isDisplaced(long member) {
+        return false;
+    }
+
+    /// The removed members that keep connecting.
+    default List<Long> removedCallers() {
+        return List.of();
+    }
+
+    @Override
+    void close();
+}

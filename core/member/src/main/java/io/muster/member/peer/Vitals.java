@@ -1,0 +1,32 @@
+package io.muster.member.peer;
+
+import java.util.List;
+import java.util.Map;
+
+/// What a member reports for the checks of `etcdctl doctor`.
+///
+/// @param clockMillis its wall clock
+/// @param connected the IDs of the members to which it has a link
+/// @param removedCallers the IDs of removed members that keep connecting to it
+/// @param peerUrls those of its configuration; empty if that names none
+/// @param lacksLog whether it started without data and does not count for a quorum yet
+/// @param maxVersion the highest cluster version that it supports
+/// @param refusesWrites whether it lacks the disk space or memory for writes
+/// @param diskPercent the used share of its fullest disk
+/// @param quotaPercent the used share of its v3 quota; 0 without one
+/// @param alarms the names of the active v3 alarms
+/// @param expiries when its certificates expire, in seconds since 1970, by the flag that names each
+/// @param openApis those of `v2` and `v3` that other machines can write to without credentials
+public record Vitals(
+        long clockMillis,
+        List<Long> connected,
+        List<Long> removedCallers,
+        List<String> peerUrls,
+        boolean lacksLog,
+        int maxVersion,
+        boolean refusesWrites,
+        int diskPercent,
+        int quotaPercent,
+        List<String> alarms,
+        Map<String, Long> expiries,
+        List<String> openApis) {}

@@ -1,0 +1,25 @@
+package io.muster.member.v3;
+
+import io.muster.keyspace.Command;
+import java.time.Instant;
+import java.util.List;
+
+/// The part of a log entry that is for the v3 store.
+///
+/// @param previous the index of the entry for that store before this one
+/// @param time by the store's clock
+/// @param leastRevision the revision to continue at after a restore or forced start; otherwise 0
+/// @param v2Auth whether v2 auth is enabled after the entry
+public record V3Entry(
+        long index, long previous, Instant time, List<Command.V3> commands, long leastRevision, boolean v2Auth) {
+    private static final int OVERHEAD = 128;
+
+    /// Roughly its size on the heap.
+    public long weight() {
+        long weight = OVERHEAD;
+        for (Command.V3 command : commands) {
+            weight += OVERHEAD + command.encoded().length;
+        }
+        return weight;
+    }
+}

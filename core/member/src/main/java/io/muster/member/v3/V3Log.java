@@ -1,0 +1,86 @@
+package io.muster.member.v3;
+
+import com.google.protobuf.Message;
+import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
+import io.muster.keyspace.access.Access;
+import io.muster.mvcc.MvccState;
+import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.Result;
+import io.muster.mvcc.api.Revision;
+import io.muster.mvcc.backend.DamagedStoreException;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A member's v3 store behind the Raft log. Every method may be called from any thread, and none blocks. Futures
+/// complete on threads that must not be held, and never exceptionally.
+public interface V3Log {
+    /// The cluster version that v3 commands need.
+    int CLUSTER_VERSION = 3;
+
+    /// Hears of changes on the thread that applies them, in order. It must not block.
+    interface Listener {
+        /// Called after [V3Log#state] and new views include the entry, and before its proposer gets the results.
+        void applied(List<Revision> revisions, MvccState state);
+
+        /// If no listener wants them when an entry starts, [#applied] gets no revisions for it.
+        default boolean wantsEvents() {
+            return true;
+        }
+
+        /// The store was replaced by a later one from a snapshot, without a call of [#applied] for the difference.
+        void replaced(MvccState state);
+    }
+
+    /// Completes once this member has applied the command. After [V3Error#TIMEOUT] it may still be applied, once.
+    CompletableFuture<Result<Message>> propose(V3Command command);
+
+    /// Completes once [#state] and new views include every write that was acknowledged before this call.
+    CompletableFuture<Result<MvccState>> linearize();
+
+    /// Completes at once if this member has been up to date since its start and so has current permissions;
+    /// otherwise as [#linearize].
+    CompletableFuture<Result<MvccState>> caughtUp();
+
+    MvccState state();
+
+    /// The v2 users of a snapshot that is being installed; otherwise null. The v3 store has its state first, so
+    /// `MemberView.access` may then be older than the keys.
+    default @Nullable Access incomingAccess() {
+        return null;
+    }
+
+    /// Whether the store has yet to apply an `AuthEnable` from a time when v2 auth was enabled.
+    default boolean isBehindV2Auth() {
+        return false;
+    }
+
+    /// Close it soon. Reading it may wait for the disk, and throws `IllegalStateException` once the store is replaced
+    /// or the member has stopped.
+    MvccView view();
+
+    /// Answers a range as a [#view] would, but without waiting for the disk; null if that is not possible.
+    default @Nullable Result<RangeResponse> cachedRange(RangeRequest request, Identity identity) {
+        return null;
+    }
+
+    /// Stops the member, after a read has found its store damaged. Clients then turn to other members.
+    void halt(DamagedStoreException damage);
+
+    void subscribe(Listener listener);
+
+    /// The present time by the clock that stamps the store's entries. Setting the log's clock does not change it.
+    Instant now();
+
+    /// Completes once this member has deleted all history that it knows to be compacted.
+    CompletableFuture<Void> purged();
+
+    /// Frees the disk space of deleted history, while requests continue. The result is the size afterwards.
+    CompletableFuture<Result<Long>> defragment();
+
+    long diskBytes();
+}

@@ -1,0 +1,44 @@
+package io.muster.member;
+
+import io.muster.consensus.LogProbe;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.store.StoreImage;
+import io.muster.member.v3.StoreBytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+
+/// A look into members, for simulations.
+public final class MemberProbe {
+    private MemberProbe() {}
+
+    public static LogProbe logOf(Member member) {
+        return new LogProbe(member.engine());
+    }
+
+    /// The keyspace without the wait for current permissions, which would hide defects of a starting member.
+    public static Keyspace keyspaceOf(Member member) {
+        return member.parts().keyspace;
+    }
+
+    /// Changes the members without that wait.
+    public static CompletableFuture<CommandOutcome> change(Member member, MemberChange change) {
+        return member.parts().propose(change);
+    }
+
+    /// Reads the content of a snapshot.
+    public static StoreImage decode(byte[] state) {
+        return load(state).image();
+    }
+
+    static StoreBytes.Loaded load(byte[] state) {
+        try {
+            return StoreBytes.read(new ByteArrayInputStream(state), state.length);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.muster.member.doctor;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.health.Divergence;
+import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.Vitals;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class ExaminationTest {
+    private static final long NOW = Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
+    private static final long INDEX = 5000;
+
+    /// The third member's report; the other two are healthy.
+    private static final class Report {
+        boolean connected = true;
+        boolean learner;
+        boolean refuses;
+        boolean lacksLog;
+        long index = INDEX;
+        long skew;
+        long delay;
+        int disk = 89;
+        int quota = 79;
+        int certificateDays = 31;
+        String version = "1.0";
+        String trouble = "";
+        List<String> alarms = List.of();
+        List<String> open = List.of();
+        List<Long> removed = List.of();
+        List<String> peerUrls = List.of();
+
+        Examination.Observed as(long id) {
+            var vitals = new Vitals(
+                    NOW + skew,
+                    List.of(),
+                    removed,
+                    peerUrls,
+                    lacksLog,
+                    3,
+                    refuses,
+                    disk,
+                    quota,
+                    alarms,
+                    Map.of("cert-file", NOW / 1000 + certificateDays * 86_400L),
+                    open);
+            return new Examination.Observed(
+                    new MemberInfo(
+                            id,
+                            "m" + id,
+                            List.of("http://m" + id + ":2380"),
+                            List.of("http://m" + id + ":2379"),
+                            learner),
+                    connected,
+                    connected ? new MemberFigures(version, index, 1, 1, trouble, vitals) : null,
+                    0,
+                    delay);
+        }
+    }
+
+    @Test
+    void findsNothingBelowTheThresholds() {
+        assertEquals("", findings(third -> {
+            third.index = INDEX - 1000;
+            third.skew = 1000;
+            third.peerUrls = List.of("http://m3:2380");
+        }));
+    }
+
+    @Test
+    void findsProblemsOfAMember() {
+        assertEquals("error member-down 3", findings(third -> third.connected = false));
+        assertEquals("warning peer-url 3", findings(third -> third.peerUrls = List.of("http://new:2380")));
+        assertEquals("warning lag 3", findings(third -> third.index = INDEX - 1001));
+        assertEquals("warning lag 3", findings(third -> third.lacksLog = true));
+        assertEquals("warning disk-space 3", findings(third -> third.disk = 90));
+        assertEquals("warning slow-disk 3", findings(third -> third.trouble = "slow"));
+        assertEquals("error writes-refused 3", findings(third -> {
+            third.trouble = "full";
+            third.refuses = true;
+        }));
+        assertEquals("warning cert-file 3", findings(third -> third.certificateDays = 29));
+        assertEquals("error cert-file 3", findings(third -> third.certificateDays = -1));
+    }
+
+    @Test
+    void findsProblemsOfTheCluster() {
+        assertEquals("warning member-count", findings(third -> third.learner = true));
+        assertEquals("error removed-members", findings(third -> third.removed = List.of(4L)));
+        assertEquals("warning versions", findings(third -> third.version = "1.1"));
+        assertEquals("warning quota", findings(third -> third.quota = 80));
+        assertEquals("error quota", findings(third -> third.alarms = List.of("NOSPACE")));
+        assertEquals("warning auth-v2, warning auth-v3", findings(third -> third.open = List.of("v2", "v3")));
+        assertEquals("error quorum", findings(false, Divergence.NONE, new Report()));
+        assertEquals("error divergence 3", findings(true, new Divergence(Set.of(3L), Set.of(), false), new Report()));
+    }
+
+    @Test
+    void blamesOnlyTheOddClockAndNoSlowResponse() {
+        assertEquals("warning clock 3", findings(third -> third.skew = 1500));
+        assertEquals("warning clock 3", findings(third -> third.skew = -1500));
+        assertEquals("", findings(third -> {
+            third.skew = 1500;
+            third.delay = 1600;
+        }));
+    }
+
+    private static String findings(Consumer<Report> change) {
+        Report third = new Report();
+        change.accept(third);
+        return findings(true, Divergence.NONE, third);
+    }
+
+    private static String findings(boolean quorum, Divergence divergence, Report third) {
+        return new Examination(
+                        quorum,
+                        INDEX,
+                        divergence,
+                        third.learner ? Set.of(1L, 2L) : Set.of(1L, 2L, 3L),
+                        List.of(new Report().as(1), new Report().as(2), third.as(3)))
+                .findings().stream()
+                        .map(found -> (found.severity() + " " + found.check() + " " + found.member()).strip())
+                        .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,62 @@
+package io.muster.member.health;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.muster.consensus.Outbox;
+import io.muster.host.loop.Scheduler;
+import io.muster.member.StatedHeap;
+import io.muster.testing.Eventually;
+import java.nio.ByteBuffer;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class MemoryWatchTest {
+    private record NoPeers() implements Outbox {
+        @Override
+        public boolean send(long to, ByteBuffer frame) {
+            return false;
+        }
+
+        @Override
+        public boolean isConnected(long to) {
+            return false;
+        }
+
+        @Override
+        public int versionOf(long member) {
+            return 0;
+        }
+    }
+
+    @Test
+    void oldV3EntriesAreCollectedLongBeforeTheHeapIsFull() {
+        var heap = new StatedHeap(4L << 30);
+        heap.holdGarbage(5);
+        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+            watch.start();
+            Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
+            assertEquals(0, heap.collections.get());
+
+            watch.appliedV3(200 << 20);
+
+            Eventually.await("a collection", () -> heap.collections.get() == 1);
+        }
+    }
+
+    @Test
+    void aLargeV2KeyspaceIsNotCollectedForLessGarbageThanItsSize() {
+        var heap = new StatedHeap(4L << 30);
+        heap.holdLive(25);
+        heap.holdGarbage(35);
+        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+            watch.appliedV3(1 << 30);
+            watch.start();
+            Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
+            assertEquals(0, heap.collections.get());
+
+            heap.holdGarbage(55);
+
+            Eventually.await("a collection", () -> heap.collections.get() == 1);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.muster.storage;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A position up to which the WAL was durable. It is saved at a clean stop, because a WAL that was shortened afterwards
+/// looks like one whose last write was interrupted. The WAL only grows, so an outdated position is still a lower bound.
+///
+/// @param sequence the number of the segment
+/// @param offset the position after the last record in that segment
+public record LogEnd(long sequence, int offset) {
+    static final LogEnd UNKNOWN = new LogEnd(0, 0);
+    static final String FILE = "wal-end";
+
+    private static final Pattern TEXT = Pattern.compile("format=1 segment=(\\d{1,18}) offset=(\\d{1,9})\\s*");
+
+    static LogEnd read(Path file) throws IOException {
+        if (!Files.exists(file)) {
+            return UNKNOWN;
+        }
+        Matcher text = TEXT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
+        if (!text.matches()) {
+            throw new UnusableDataDir(
+                    file + " is damaged; restore it, or delete it to skip the check of the WAL's length");
+        }
+        return new LogEnd(Long.parseLong(text.group(1)), Integer.parseInt(text.group(2)));
+    }
+
+    void save(Path member) throws IOException {
+        DataDir.write(member, FILE, "format=1 segment=" + sequence + " offset=" + offset + "\n");
+    }
+
+    /// The error for a WAL that ends before this position.
+    ///
+    /// @param fault what is wrong with the segment
+    UnusableDataDir notReached(Path wal, String fault) {
+        return new UnusableDataDir("log file " + wal.resolve(WriteAheadLog.segmentName(sequence)) + " " + fault
+                + ", but it had " + offset + " bytes of records when the member stopped; restore it"
+                + UnusableDataDir.OR_REJOIN);
+    }
+}

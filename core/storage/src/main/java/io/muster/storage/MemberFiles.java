@@ -1,0 +1,61 @@
+package io.muster.storage;
+
+import io.muster.keyspace.membership.MemberInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The few facts about a member that are durable outside its log, and the places of log and snapshots. Each
+/// change is durable when its method returns, and a crash leaves the fact before or after it.
+public interface MemberFiles extends MemberPaths, AutoCloseable {
+    /// The opener of a member's data directory.
+    @FunctionalInterface
+    interface Opener {
+        /// Opens the directory for the member that `wanted` names, and creates it if necessary. An existing
+        /// directory keeps its founding members and ignores those in `wanted`.
+        ///
+        /// @param walDir the directory of the log; null for a place below `dataDir`
+        /// @throws UnusableDataDir when the directory belongs to another member or cluster, is in use or
+        ///     cannot be used
+        MemberFiles open(Path dataDir, @Nullable Path walDir, MemberIdentity wanted);
+    }
+
+    /// Saves the present members, so that the next start knows this member's cluster.
+    void remember(List<MemberInfo> members) throws IOException;
+
+    /// Prevents later starts of builds that do not support this cluster version.
+    void requireVersion(int clusterVersion) throws IOException;
+
+    /// Prevents every later start from this data.
+    ///
+    /// @return the message for the operator
+    UnusableDataDir condemn(String reason) throws IOException;
+
+    /// The saved history; empty when none was saved.
+    Optional<History> history();
+
+    void saveHistory(History history) throws IOException;
+
+    PendingAddresses addresses();
+
+    void saveAddresses(PendingAddresses addresses) throws IOException;
+
+    /// Whether the log is known to lack entries.
+    boolean isLacking();
+
+    /// Saves whether the log lacks entries.
+    void setLacking(boolean lacking) throws IOException;
+
+    /// Returns once the identity is durable. The process that saved it may have been killed before that.
+    void force() throws IOException;
+
+    /// Saves that the log exists, so that no later start mistakes a missing log for a new one.
+    void logOpened() throws IOException;
+
+    void saveLogEnd(LogEnd end) throws IOException;
+
+    @Override
+    void close();
+}

@@ -1,0 +1,223 @@
+package io.muster.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The data directory of a stopped member, locked for an offline change.
+public final class StoppedDir implements AutoCloseable {
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final List<String> FACTS = List.of("history", "lacking", "source", PendingAddresses.FILE);
+
+    private final Path dataDir;
+    private final Path home;
+    private final FileChannel lock;
+
+    private StoppedDir(Path dataDir) throws IOException {
+        this.dataDir = dataDir;
+        this.home = TakenOverDir.home(dataDir);
+        this.lock = DataDir.lock(home);
+    }
+
+    /// Locks a directory that has a member.
+    ///
+    /// @throws UnusableDataDir when it has none, is in use, or belongs to another user
+    public static StoppedDir ofMember(Path dataDir) throws IOException {
+        requireOwn(dataDir);
+        if (!DataDir.isOurs(dataDir)) {
+            throw new UnusableDataDir(dataDir + " has no member's data; mount its disk, or correct --data-dir");
+        }
+        return new StoppedDir(dataDir);
+    }
+
+    /// Like [#ofMember], but the directory may be empty or damaged.
+    public static StoppedDir of(Path dataDir) throws IOException {
+        requireOwn(dataDir);
+        FilePermissions.makeDirectory(dataDir);
+        return new StoppedDir(dataDir);
+    }
+
+    // The member could not open files that another user has created.
+    private static void requireOwn(Path dataDir) throws IOException {
+        if (Files.exists(dataDir.resolve("identity"))
+                && !Files.exists(dataDir.resolve("lock"))
+                && dataDir.toRealPath().endsWith("member")) {
+            throw new UnusableDataDir(dataDir + " is inside a data directory; use --data-dir "
+                    + dataDir.toRealPath().getParent());
+        }
+        Path member = MemberDir.of(dataDir);
+        Path owned = Files.exists(member) ? member : dataDir;
+        Path process = Path.of("/proc/self");
+        if (Files.exists(owned)
+                && Files.exists(process)
+                && !Files.getOwner(owned).equals(Files.getOwner(process))) {
+            String owner = Files.getOwner(owned).getName();
+            throw new UnusableDataDir(owned + " belongs to the user " + owner
+                    + "; run this command as that user, for example with sudo -u " + owner);
+        }
+        if (!DataDir.isOurs(dataDir) && MemberDir.isForeign(dataDir)) {
+            throw new UnusableDataDir(
+                    "only etcd has used " + dataDir + "; start Muster on it once, or use etcdctl backup");
+        }
+    }
+
+    /// The identity as it was last saved, without pending peer URLs.
+    public MemberIdentity identity() {
+        return DataDir.inspect(dataDir).orElseThrow();
+    }
+
+    public void saveAddresses(PendingAddresses addresses) throws IOException {
+        addresses.save(
+                Objects.requireNonNull(MemberDir.identity(home).orElseThrow().getParent()));
+    }
+
+    /// Deletes the temporary files of commands that were killed.
+    public void deleteLeftovers() throws IOException {
+        for (Path file : list(dataDir)) {
+            if (file.getFileName().toString().startsWith(Scratch.PREFIX)) {
+                Directories.delete(file);
+            }
+        }
+    }
+
+    /// A temporary data directory with a copy of the member and its log.
+    public Scratch copy(@Nullable Path walDir) throws IOException {
+        deleteLeftovers();
+        Scratch copy = Scratch.in(dataDir);
+        try {
+            DataDirCopy.make(dataDir, walDir, copy.directory(), true);
+            for (String name : FACTS) {
+                Path file = MemberDir.find(home, name);
+                if (Files.exists(file)) {
+                    Files.copy(file, MemberDir.in(copy.directory()).resolve(name));
+                }
+            }
+            return copy;
+        } catch (IOException | RuntimeException e) {
+            copy.close();
+            throw e;
+        }
+    }
+
+    /// Keeps a durable copy inside the data directory, and returns its path.
+    public Path backUp(@Nullable Path walDir, Instant now) throws IOException {
+        Path backup = dataDir.resolve(backupName(now));
+        try (Scratch copy = copy(walDir)) {
+            try (Stream<Path> files = Files.walk(copy.directory())) {
+                for (Path file : files.toList()) {
+                    DataDir.force(file);
+                }
+            }
+            new MemberDir.Move(copy.directory(), backup).perform();
+        }
+        return backup;
+    }
+
+    /// Moves the present data into a backup directory, and puts another member in its place. That member arrives
+    /// last, so an interruption leaves no mixture of both.
+    ///
+    /// @param made a data directory on the same file system, with its log inside
+    /// @return the directories that hold the previous files
+    public List<Path> replace(Path made, @Nullable Path walDir, Instant now) throws IOException {
+        Path member = MemberDir.in(dataDir);
+        if (!MemberDir.moves(home, walDir).isEmpty()
+                || (walDir != null
+                        && walDir.toAbsolutePath()
+                                .normalize()
+                                .startsWith(member.toAbsolutePath().normalize()))) {
+            throw new UnusableDataDir(dataDir + " has the layout of an earlier release, or --wal-dir is inside "
+                    + member + "; move the directory away, and restore without --replace");
+        }
+        for (Path part : List.of(member, member.resolve("wal"), member.resolve("snap"), member.resolve("v3"))) {
+            if (Files.isSymbolicLink(part)) {
+                throw new UnusableDataDir(
+                        part
+                                + " is a symbolic link, so the new data would be on another disk; move the directory away, and restore without --replace");
+            }
+        }
+        LogLocation.checkReplaceable(dataDir, walDir);
+        if (walDir != null) {
+            Directories.checkWritable(walDir);
+            FilePermissions.makeDirectory(walDir);
+        }
+        List<Path> backups = new ArrayList<>();
+        // etcd's files go first, or an interruption would bring their outdated data back.
+        setAside(List.of(member, dataDir.resolve("muster"), dataDir.resolve("proxy")), dataDir.resolve(backupName(now)))
+                .ifPresent(backups::add);
+        if (walDir != null) {
+            List<Path> old = list(walDir).stream()
+                    .filter(file -> file.getFileName().toString().matches("muster|[-\\p{XDigit}]{16,}\\.(log|wal)"))
+                    .toList();
+            setAside(old, walDir.resolve(backupName(now))).ifPresent(backups::add);
+            for (Path file : list(MemberDir.in(made).resolve("wal"))) {
+                DataDir.force(Files.move(file, walDir.resolve(file.getFileName())));
+            }
+            DataDir.force(walDir);
+            LogLocation.save(MemberDir.in(made), walDir);
+            Files.delete(MemberDir.in(made).resolve("checksums"));
+            DirectoryChecksums.write(MemberDir.in(made), walDir);
+        }
+        new MemberDir.Move(MemberDir.in(made), member).perform();
+        return backups;
+    }
+
+    private static Optional<Path> setAside(List<Path> files, Path backup) throws IOException {
+        for (Path file : files) {
+            if (Files.exists(file)) {
+                FilePermissions.makeDirectory(backup);
+                new MemberDir.Move(file, backup.resolve(file.getFileName())).perform();
+            }
+        }
+        return Optional.of(backup).filter(Files::exists);
+    }
+
+    /// Deletes a member that has neither a log entry nor a snapshot, and returns whether it did.
+    public static boolean discardIfEmpty(Path dataDir, @Nullable Path walDir) throws IOException {
+        try (DataDir files =
+                        DataDir.open(dataDir, walDir, DataDir.inspect(dataDir).orElseThrow());
+                Storage storage = Storage.open(files, new FileDisk(), SegmentSizes.DEFAULT, Retention.DEFAULT)) {
+            if (storage.recovered().snapshot().isPresent()
+                    || !storage.recovered().entries().isEmpty()
+                    || !files.snap().startsWith(MemberDir.in(dataDir))) {
+                return false;
+            }
+        }
+        try (var _ = new StoppedDir(dataDir);
+                Scratch trash = Scratch.in(dataDir)) {
+            new MemberDir.Move(MemberDir.in(dataDir), MemberDir.in(trash.directory())).perform();
+            for (Path file : walDir == null || !Files.exists(walDir) ? List.<Path>of() : list(walDir)) {
+                if (file.getFileName().toString().matches("\\p{XDigit}{16}\\.log")) {
+                    Files.delete(file);
+                }
+            }
+        }
+        return true;
+    }
+
+    private static String backupName(Instant now) {
+        return "backup-" + TIME.format(now);
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,318 @@
+package io.muster.storage;
+
+import io.muster.common.os.Reason;
+import io.muster.keyspace.membership.MemberInfo;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The data of one member on disk: its log, and the snapshots that replace the beginning of the log.
+public final class Storage implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Storage.class);
+    private static final long SPARE_BYTES = 1 << 20;
+
+    private final MemberFiles files;
+    private final WriteAheadLog log;
+    private final SnapshotDirectory snapshots;
+    private volatile Recovered recovered;
+    private final Retention retention;
+    private final FreeSpace freeSpace;
+    private final List<Pin> pins = new CopyOnWriteArrayList<>();
+
+    // The part of a snapshot that was written before the disk was full. The state may have doubled since the last one.
+    private volatile long unsavedBytes;
+    // The same for a copy of the v3 store, beyond its estimate. Only the next copy needs that space; writes do not.
+    private volatile long copyExcessBytes;
+
+    private Storage(
+            MemberFiles files,
+            Disk disk,
+            Retention retention,
+            WriteAheadLog log,
+            SnapshotDirectory snapshots,
+            Recovered recovered) {
+        this.retention = retention;
+        this.freeSpace = new FreeSpace(disk, List.of(files.wal(), files.snap()));
+        this.files = files;
+        this.log = log;
+        this.snapshots = snapshots;
+        this.recovered = recovered;
+    }
+
+    /// The state that was recovered when the storage was opened.
+    ///
+    /// @param votes the member's terms and votes, oldest first; all of them while it has no entries or snapshot
+    /// @param snapshot the snapshot to start from; empty to start from nothing
+    /// @param entries the end of the log after the snapshot, with all entries that may be uncommitted; earlier
+    ///     ones stay on the disk, because they may be as large as the state, see [#replay]
+    /// @param committed the index up to which they are known to be committed
+    /// @param lacking whether the member was stopped before it had received the whole log, see [#setLacking]
+    public record Recovered(
+            List<LogRecord.Vote> votes,
+            Optional<Snapshot> snapshot,
+            List<LogRecord.Entry> entries,
+            long committed,
+            boolean lacking) {
+        /// The member's term, and its vote in that term.
+        public LogRecord.Vote vote() {
+            return LogRecord.Vote.last(votes);
+        }
+
+        /// The index before the first of `entries`.
+        public long entriesAfter() {
+            return entries.isEmpty() ? snapshotIndex() : entries.getFirst().index() - 1;
+        }
+
+        private long snapshotIndex() {
+            return snapshot.map(found -> found.meta().index()).orElse(0L);
+        }
+    }
+
+    /// Reads the stored state and prepares to continue from it.
+    ///
+    /// @throws UnusableDataDir when a file is damaged or cannot be read, naming it
+    public static Storage open(MemberFiles files, Disk disk, SegmentSizes sizes, Retention retention) {
+        try {
+            // A killed process may have renamed a snapshot without making the new name durable.
+            disk.forceDirectory(files.snap());
+            SnapshotDirectory snapshots = SnapshotDirectory.open(files, disk);
+            Optional<Snapshot> snapshot = snapshots.newest();
+            long snapshotIndex = snapshot.map(found -> found.meta().index()).orElse(0L);
+            LogReader.Contents contents = LogReader.read(files, disk, snapshotIndex, snapshots.unneededThrough());
+            if (contents.isNothing()) {
+                // the identity must be durable before the log exists
+                files.force();
+            }
+            WriteAheadLog log = new WriteAheadLog(files, disk, sizes, contents);
+            files.logOpened();
+            if (contents.lastIndex() < snapshotIndex) {
+                // the process ended after it saved a received snapshot, but before it wrote that to the log
+                log.append(new LogRecord.Replaced(
+                        snapshotIndex, snapshot.orElseThrow().meta().term()));
+                log.flush();
+            }
+            Recovered recovered = new Recovered(
+                    contents.votes(), snapshot, contents.entries(), contents.committed(), files.isLacking());
+            LOG.info(
+                    "log read dir={} term={} snapshotIndex={} entries={}",
+                    files.wal(),
+                    recovered.vote().term(),
+                    snapshotIndex,
+                    Math.max(0, contents.lastIndex() - snapshotIndex));
+            return new Storage(files, disk, retention, log, snapshots, recovered);
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot read the log in " + files.wal() + ": " + Reason.of(e), e);
+        }
+    }
+
+    public MemberIdentity identity() {
+        return files.identity();
+    }
+
+    /// Saves the present members. Only the next start reads them.
+    public void remember(List<MemberInfo> members) {
+        try {
+            files.remember(members);
+        } catch (IOException e) {
+            LOG.warn("cannot save the members in the data directory: {}", Reason.of(e));
+        }
+    }
+
+    /// Prevents later starts of builds that do not support this cluster version. After a failure, such a build
+    /// still stops at the first entry or snapshot that it cannot read.
+    public void requireVersion(int clusterVersion) {
+        try {
+            files.requireVersion(clusterVersion);
+        } catch (IOException e) {
+            LOG.warn("cannot save the cluster version in the data directory: {}", Reason.of(e));
+        }
+    }
+
+    /// The saved history; empty when none was saved.
+    public Optional<History> history() {
+        return files.history();
+    }
+
+    public void saveHistory(History history) throws IOException {
+        files.saveHistory(history);
+    }
+
+    /// Prevents every later start from this data.
+    ///
+    /// @return the message for the operator
+    public UnusableDataDir condemn(String reason) {
+        try {
+            return files.condemn(reason);
+        } catch (IOException e) {
+            return new UnusableDataDir(
+                    reason + "; this also cannot be saved in the data directory: " + Reason.of(e), e);
+        }
+    }
+
+    /// Saves whether the log lacks entries that the other members had when this member started without a log.
+    /// `false` takes effect once the log is durable.
+    public void setLacking(boolean lacking) throws IOException {
+        if (!lacking) {
+            log.flush();
+        }
+        files.setLacking(lacking);
+    }
+
+    public Recovered recovered() {
+        return recovered;
+    }
+
+    /// Passes on all recovered entries after the snapshot, including those that stayed on the disk.
+    public void replay(Consumer<LogRecord.Entry> to) throws IOException {
+        Recovered all = recovered;
+        log.replay(all.snapshotIndex(), all.entriesAfter(), to);
+        all.entries().forEach(to);
+    }
+
+    /// Releases the recovered entries, which the engine has taken over.
+    public void forgetRecoveredEntries() {
+        Recovered all = recovered;
+        recovered = new Recovered(all.votes(), all.snapshot(), List.of(), all.committed(), all.lacking());
+    }
+
+    /// The directory of the v3 store. It does not exist before v3 is used.
+    public Path v3() {
+        return files.snap().resolveSibling("v3");
+    }
+
+    /// Whether a data directory has a v3 store. It opens nothing.
+    public static boolean hasV3(Path dataDir) {
+        return Files.exists(MemberDir.find(dataDir, "v3"))
+                || Files.exists(MemberDir.find(dataDir.resolve(TakenOverDir.NAME), "v3"));
+    }
+
+    public WriteAheadLog log() {
+        return log;
+    }
+
+    public SnapshotDirectory snapshots() {
+        return snapshots;
+    }
+
+    /// Writes a snapshot and makes it durable, as [#save(SnapshotDraft)] does.
+    ///
+    /// @throws OutOfSpace when it does not fit; nothing has then changed
+    public Snapshot save(SnapshotMeta meta, SnapshotContent content) throws IOException {
+        SnapshotDraft draft = begin(meta);
+        try {
+            content.writeTo(draft);
+            return save(draft);
+        } catch (OutOfSpace e) {
+            if (content.v3Bytes() > 0) {
+                copyExcessBytes = Math.max(0, draft.length() - content.v3Bytes());
+            } else {
+                unsavedBytes = Math.max(unsavedBytes, draft.length());
+            }
+            draft.discard();
+            throw e;
+        } catch (SnapshotContent.Outdated e) {
+            draft.discard();
+            throw e;
+        }
+    }
+
+    /// Starts to write a snapshot.
+    public SnapshotDraft begin(SnapshotMeta meta) throws IOException {
+        return snapshots.begin(meta);
+    }
+
+    /// Continues to write the snapshot with this content where an earlier draft ended, also one of an earlier
+    /// process. Reads the bytes that are there. The caller compares the checksum before it saves the draft.
+    ///
+    /// @param checksum see [Snapshot#checksum]
+    public SnapshotDraft resume(SnapshotMeta meta, long length, int checksum) throws IOException {
+        return snapshots.resume(meta, length, checksum);
+    }
+
+    /// Protects the entries from this index on, and the snapshot at exactly this index, from pruning.
+    public Pin pin(long index) {
+        Pin pin = new Pin(index);
+        pins.add(pin);
+        return pin;
+    }
+
+    /// The protection of data that another member is receiving. It ends with the process, and is ignored when the
+    /// disk is short of space. May be used from any thread.
+    public final class Pin implements AutoCloseable {
+        private volatile long index;
+
+        private Pin(long index) {
+            this.index = index;
+        }
+
+        /// Moves the pin to a later index.
+        public void advance(long later) {
+            index = later;
+        }
+
+        /// Releases the data. It is pruned after the next snapshot.
+        @Override
+        public void close() {
+            pins.remove(this);
+        }
+    }
+
+    /// Makes a snapshot durable, then removes older snapshots and unneeded segments.
+    public Snapshot save(SnapshotDraft draft) throws IOException {
+        Snapshot saved = snapshots.add(draft);
+        unsavedBytes = 0;
+        prune(retention, pins.stream().map(pin -> pin.index).toList());
+        return saved;
+    }
+
+    /// The free space on the disks.
+    public FreeSpace freeSpace() {
+        return freeSpace;
+    }
+
+    /// The free bytes that the next segment and the next snapshot need.
+    public long wantedBytes() {
+        long snapshot = snapshots.newest().map(Snapshot::v2Bytes).orElse(0L);
+        return log.nextSegmentBytes() + Math.max(snapshot, unsavedBytes) + SPARE_BYTES;
+    }
+
+    /// The free bytes that saving this content needs, without using up those of [#wantedBytes()].
+    public long wantedBytes(SnapshotContent content) {
+        return wantedBytes() + (content.v3Bytes() > 0 ? content.v3Bytes() + copyExcessBytes : 0);
+    }
+
+    /// Removes all files that are only kept for the configured retention or a pin, because the disk is short of space.
+    public void pruneToWhatIsNeeded() throws IOException {
+        prune(retention.whenShort(), List.of());
+    }
+
+    private void prune(Retention kept, List<Long> pinned) throws IOException {
+        snapshots.prune(kept, pinned);
+        log.pruneThrough(pinned.stream().map(index -> index - 1).reduce(snapshots.unneededThrough(), Math::min), kept);
+    }
+
+    @Override
+    public void close() {
+        try {
+            log.close();
+            files.saveLogEnd(log.durableEnd());
+        } catch (IOException e) {
+            LOG.warn("cannot close the log in {}: {}", files.wal(), Reason.of(e));
+        }
+        files.close();
+    }
+
+    public PendingAddresses addresses() {
+        return files.addresses();
+    }
+
+    public void saveAddresses(PendingAddresses addresses) throws IOException {
+        files.saveAddresses(addresses);
+    }
+}

@@ -1,0 +1,122 @@
+package io.muster.storage;
+
+import io.muster.keyspace.membership.MemberInfo;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The files of a member beside its log, in a simulated world. Each change is there at once, and stays there.
+public final class SimulatedFiles implements MemberFiles {
+    private PendingAddresses addresses = PendingAddresses.NONE;
+    private final Path directory;
+    private @Nullable MemberIdentity identity;
+    private @Nullable String condemned;
+    private @Nullable History history;
+    private boolean lacking;
+    private LogEnd logEnd = LogEnd.UNKNOWN;
+
+    public SimulatedFiles(Path directory) {
+        this.directory = directory;
+    }
+
+    /// Opens them for the member that `wanted` names.
+    public MemberFiles open(MemberIdentity wanted) {
+        if (condemned != null) {
+            throw new UnusableDataDir("cannot be trusted: " + condemned);
+        }
+        if (identity == null) {
+            identity = wanted;
+        }
+        return this;
+    }
+
+    @Override
+    public MemberIdentity identity() {
+        if (identity == null) {
+            throw new IllegalStateException("not opened");
+        }
+        return identity;
+    }
+
+    @Override
+    public Path wal() {
+        return directory.resolve("wal");
+    }
+
+    @Override
+    public Path snap() {
+        return directory.resolve("snap");
+    }
+
+    @Override
+    public void remember(List<MemberInfo> members) {
+        identity = identity().among(members);
+    }
+
+    @Override
+    public void requireVersion(int clusterVersion) {
+        identity = identity().raisedTo(clusterVersion);
+    }
+
+    @Override
+    public UnusableDataDir condemn(String reason) {
+        condemned = reason;
+        return new UnusableDataDir("cannot be trusted: " + reason);
+    }
+
+    @Override
+    public Optional<History> history() {
+        return Optional.ofNullable(history);
+    }
+
+    @Override
+    public void saveHistory(History saved) {
+        history = saved;
+    }
+
+    @Override
+    public boolean isLacking() {
+        return lacking;
+    }
+
+    @Override
+    public void setLacking(boolean lacks) {
+        lacking = lacks;
+    }
+
+    @Override
+    public void force() {}
+
+    // The simulated log has one location, so there is none to save.
+    @Override
+    public void logOpened() {}
+
+    @Override
+    public boolean hadLog() {
+        return false;
+    }
+
+    @Override
+    public LogEnd logEnd() {
+        return logEnd;
+    }
+
+    @Override
+    public void saveLogEnd(LogEnd end) {
+        logEnd = end;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public PendingAddresses addresses() {
+        return addresses;
+    }
+
+    @Override
+    public void saveAddresses(PendingAddresses pending) {
+        addresses = pending;
+    }
+}

@@ -1,5 +1,0 @@
-/// Writes snapshots in etcd's format, a bbolt file. `etcd.BoltFile` reads it.
-@NullMarked
-package io.muster.keyspace.server.bolt;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package io.muster.keyspace.server.page;
-
-/// A page was not rendered, because it would exceed a limit. The message names the limit.
-public final class PageRefused extends RuntimeException {
-    PageRefused(String message) {
-        super(message, null, false, false);
-    }
-}

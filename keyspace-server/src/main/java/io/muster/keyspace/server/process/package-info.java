@@ -1,6 +1,0 @@
-/// The process around every program of Muster: its name, version, log, clock and signals, and the texts for
-/// failures.
-@NullMarked
-package io.muster.keyspace.server.process;
-
-import org.jspecify.annotations.NullMarked;

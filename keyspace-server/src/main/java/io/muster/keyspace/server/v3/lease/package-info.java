@@ -1,6 +1,0 @@
-/// The Lease service. Grants and keepalives go through the log. Every member measures the time since it applied them
-/// with its monotonic clock (`LeaseTimers`), and the leader reports expired leases in the log (`LeaseExpiry`).
-@NullMarked
-package io.muster.keyspace.server.v3.lease;
-
-import org.jspecify.annotations.NullMarked;

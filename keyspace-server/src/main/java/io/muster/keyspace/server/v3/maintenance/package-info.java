@@ -1,5 +1,0 @@
-/// The Maintenance service, gRPC's health service and the metrics of the v3 store.
-@NullMarked
-package io.muster.keyspace.server.v3.maintenance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,80 @@
+package io.muster.common.admission;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/// A limit on something that requests share, such as watches or bytes of memory. A request beyond it is rejected at
+/// once and does not wait. Thread-safe.
+public class Budget {
+
+    private final String limit;
+    private final long most;
+    private final AtomicLong used = new AtomicLong();
+    private final AtomicLong refused = new AtomicLong();
+
+    /// @param limit how a rejection names the limit, such as `--max-watches=100`
+    public Budget(String limit, long most) {
+        this.limit = limit;
+        this.most = most;
+    }
+
+    /// Takes one unit; false if the limit is reached. Call [#leave] to release it.
+    public final boolean enter() {
+        return enter(1);
+    }
+
+    /// Takes several units, or none.
+    public final boolean enter(long units) {
+        return enter(units, 0);
+    }
+
+    /// Takes several units if at least `spare` remain for others.
+    public final boolean enter(long units, long spare) {
+        if (used.addAndGet(units) <= most - spare) {
+            return true;
+        }
+        used.addAndGet(-units);
+        refused.incrementAndGet();
+        return false;
+    }
+
+    /// Takes units even beyond the limit, for what exists already.
+    public final void force(long units) {
+        used.addAndGet(units);
+    }
+
+    public final void leave() {
+        leave(1);
+    }
+
+    public final void leave(long units) {
+        used.addAndGet(-units);
+    }
+
+    /// An empty share of this budget, for a request that learns its size as it goes.
+    public final Reservation reserve() {
+        return new Reservation(this);
+    }
+
+    /// Whether no unit is left.
+    public final boolean isReached() {
+        return used.get() >= most;
+    }
+
+    public final long most() {
+        return most;
+    }
+
+    public final long used() {
+        return used.get();
+    }
+
+    /// The number of rejections so far.
+    public final long refused() {
+        return refused.get();
+    }
+
+    /// The message of a rejection.
+    public final String refusal() {
+        return "this server has reached " + limit + "; try again later or use another server";
+    }
+}

@@ -1,0 +1,52 @@
+package io.muster.testing;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/// Data directories that older builds and the original etcd left, each as it was.
+public final class OldData {
+    /// The clock was ten years ahead for the first write. What was set with a time to live of two seconds afterwards
+    /// was still there when the member stopped.
+    public static final String CLOCK_AHEAD = "clock-ahead.zip";
+
+    /// Three members of etcd 3.4.23, `m1` to `m3`, killed after the last of twelve writes to `/last` was acknowledged.
+    /// The zeros at the end of their logs are left out.
+    public static final String OF_ETCD = "etcd-3.4.zip";
+
+    /// The directory `m` of etcd 3.4.23 without the v2 API, and two earlier states of its v3 store, `empty.db` and
+    /// `middle.db`. The log has overwrites, range deletes, a compaction, leases, transactions, and requests that
+    /// failed for lack of a lease, a key or a permission, among them `auth disable`.
+    public static final String WITH_V3 = "etcd-3.4-v3.zip";
+
+    /// How messages describe [#WITH_V3]. etcd itself listed 95 keys and the users `alice` and `root`.
+    public static final String V3_CONTENT = "KiB of v3 data, with v3 authentication enabled";
+
+    /// The directory `restored`, which `snapshot restore` of etcd 3.4.23 wrote. It has 20 v3 keys.
+    public static final String RESTORED = "etcd-3.4-restored.zip";
+
+    /// What the releases d5bd19f and 94c3118f left of a member `old` with the user `alice`: `data` after SIGKILL,
+    /// `backup` from `etcdctl backup`, `keys.db` from `/v2/snapshot`, and `listing.json`, their sorted listing of
+    /// `/app`.
+    public static final String OF_D5BD19F = "muster-d5bd19f.zip";
+
+    public static final String OF_94C3118F = "muster-94c3118f.zip";
+
+    private OldData() {}
+
+    /// Lays one down.
+    public static void unpack(String name, Path into) throws IOException {
+        try (InputStream encoded = OldData.class.getResourceAsStream("/data/" + name);
+                ZipInputStream files = new ZipInputStream(Objects.requireNonNull(encoded))) {
+            for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
+                Path to = into.resolve(file.getName());
+                Files.createDirectories(Objects.requireNonNull(to.getParent()));
+                Files.copy(files, to);
+            }
+        }
+    }
+}

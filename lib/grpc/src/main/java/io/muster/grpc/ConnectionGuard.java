@@ -1,0 +1,76 @@
+package io.muster.grpc;
+
+import io.muster.common.admission.Allowance;
+import io.muster.common.admission.ProgressCheck;
+import io.muster.common.admission.ProgressCheck.Awaiting;
+import io.muster.common.admission.ProgressCheck.Sample;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+/// Applies the client timeout to one connection's frames, and the response budget to the frames that wait for its
+/// socket. [StreamGuard] does the same for its streams. For the connection's thread.
+final class ConnectionGuard implements AutoCloseable {
+    private final Channel channel;
+    private final GrpcPort.Limits limits;
+    private final StreamGuard streams;
+    private final Allowance output;
+    private final FrameScanner frames = FrameScanner.ofConnection();
+    private final ProgressCheck progress = new ProgressCheck();
+    private final Future<?> timer;
+    private long unsentBytes;
+
+    /// @param channel has gRPC's handlers, and has read nothing yet
+    ConnectionGuard(Channel channel, GrpcPort.Limits limits, Calls calls) {
+        this.channel = channel;
+        this.limits = limits;
+        this.streams = StreamGuard.install(channel.pipeline().context(Http2ConnectionHandler.class), limits, calls);
+        this.output = new Allowance(limits.responseBytes());
+        long millis = limits.timeout().toMillis();
+        this.timer = channel.eventLoop().scheduleWithFixedDelay(this::check, millis, millis, TimeUnit.MILLISECONDS);
+    }
+
+    StreamGuard streams() {
+        return streams;
+    }
+
+    void received(ByteBuf bytes) {
+        frames.scan(bytes);
+    }
+
+    /// Counts what the socket has not accepted. HTTP/2 acknowledges frames also for a client that does not read.
+    void unsent(long bytes) {
+        if (bytes <= unsentBytes) {
+            output.shrink(unsentBytes - bytes);
+        } else if (!output.grow(bytes - unsentBytes)) {
+            disconnect();
+            return;
+        }
+        unsentBytes = bytes;
+    }
+
+    @Override
+    public void close() {
+        timer.cancel(false);
+        output.close();
+    }
+
+    // The port's connector checks that the client reads from the socket.
+    private void check() {
+        Awaiting awaiting = frames.isWithinFrame() ? Awaiting.HEAD : Awaiting.NOTHING;
+        if (progress.isTooSlow(
+                new Sample(awaiting, frames.completed(), frames.scanned(), false, 0), limits.timeout())) {
+            limits.onTimeout().run();
+            disconnect();
+        } else {
+            streams.resetSlowStreams();
+        }
+    }
+
+    // Channel.close() would wait for the client's calls.
+    private void disconnect() {
+        channel.unsafe().close(channel.voidPromise());
+    }
+}

@@ -1,0 +1,117 @@
+package io.muster.grpc;
+
+import io.muster.common.admission.Budget;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.EndPoint;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The gRPC side of a port that Jetty serves. Its server starts with the first client that speaks HTTP/2, so nobody
+/// else pays for it.
+public final class GrpcPort implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GrpcPort.class);
+
+    private final Supplier<Services> services;
+    private final Limits limits;
+    private final Entrance entrance;
+
+    // Guarded by this.
+    private @Nullable CompletableFuture<GrpcServer> running;
+    private boolean closed;
+
+    /// The limits of the port.
+    ///
+    /// @param headerBytes the largest head of a call
+    /// @param messageBytes the largest message of a client
+    /// @param calls the most calls at once on one connection
+    /// @param callBytes the budget for the fixed cost of open calls
+    /// @param bodyBytes the budget for requests, from their first byte until they are served
+    /// @param responseBytes the budget for responses, until the socket has accepted them
+    /// @param largeResponseBytes the same for calls beyond [io.muster.common.admission.Allowance#LARGE_BYTES]
+    /// @param timeout how long a client may take to complete a frame or a message, or read nothing
+    /// @param onTimeout counts a client that took longer
+    public record Limits(
+            int headerBytes,
+            int messageBytes,
+            int calls,
+            Budget callBytes,
+            Budget bodyBytes,
+            Budget responseBytes,
+            Budget largeResponseBytes,
+            Duration timeout,
+            Runnable onTimeout,
+            ClientPolicy policy) {}
+
+    /// @param services called when the server starts
+    /// @param entrance what every call passes first
+    public GrpcPort(Supplier<Services> services, Limits limits, Entrance entrance) {
+        this.services = services;
+        this.limits = limits;
+        this.entrance = entrance;
+    }
+
+    /// The part of the budget for open calls that streams and other waiting calls must leave free.
+    public static long spareForShortCalls(Budget callBytes) {
+        return callBytes.most() / 16;
+    }
+
+    /// The connection for a client that has sent the first line of HTTP/2's preface.
+    public AbstractConnection connect(EndPoint endPoint, Executor executor) {
+        return new GrpcConnection(endPoint, executor, limits.policy().strict(), this::accept);
+    }
+
+    /// Sends GOAWAY and takes no more connections. Open calls continue.
+    public void drain() {
+        stop(GrpcServer::drain);
+    }
+
+    /// Ends all calls. Their connections are closed by whoever accepted them.
+    @Override
+    public void close() {
+        stop(GrpcServer::stop);
+    }
+
+    private void stop(Consumer<GrpcServer> how) {
+        CompletableFuture<GrpcServer> last;
+        synchronized (this) {
+            closed = true;
+            last = running;
+        }
+        if (last != null) {
+            last.thenAccept(how).exceptionally(_ -> null).join();
+        }
+    }
+
+    private void accept(GrpcConnection connection, byte[] first) {
+        CompletableFuture<GrpcServer> server;
+        synchronized (this) {
+            if (closed) {
+                connection.close();
+                return;
+            }
+            if (running == null || running.isCompletedExceptionally()) {
+                // The thread that serves all connections must not wait for this.
+                running = CompletableFuture.supplyAsync(
+                        () -> GrpcServer.start(services.get(), limits, entrance), task -> Thread.ofPlatform()
+                                .name("grpc starter")
+                                .daemon()
+                                .start(task));
+            }
+            server = running;
+        }
+        var _ = server.whenComplete((ready, fault) -> {
+            if (fault == null) {
+                ready.accept(connection, first);
+            } else {
+                LOG.error("gRPC cannot be served: {}", fault.toString());
+                connection.close();
+            }
+        });
+    }
+}

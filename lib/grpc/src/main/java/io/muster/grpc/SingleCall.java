@@ -1,0 +1,117 @@
+package io.muster.grpc;
+
+import com.google.protobuf.MessageLite;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.muster.common.admission.Allowance;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/// A call with one question and one answer.
+final class SingleCall<Q extends MessageLite, A extends MessageLite>
+        extends ServerCall.Listener<Optional<EncodedRequest<Q>>> implements Calls.Working {
+    private final ServerCall<?, A> call;
+    private final GrpcCaller caller;
+    private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server;
+    private final Allowance input;
+    private final Allowance output;
+    private @Nullable Q question;
+    private boolean decided;
+    private CompletableFuture<?> served = CompletableFuture.completedFuture(null);
+
+    SingleCall(
+            ServerCall<?, A> call,
+            GrpcCaller caller,
+            GrpcPort.Limits limits,
+            BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server) {
+        this.call = call;
+        this.caller = caller;
+        this.server = server;
+        this.input = new Allowance(limits.bodyBytes());
+        this.output = caller.responseMemory();
+        // the question, and the news that there is no second one
+        call.request(2);
+    }
+
+    @Override
+    public void onMessage(Optional<EncodedRequest<Q>> message) {
+        if (message.isEmpty()) {
+            reject(Code.INVALID_ARGUMENT, Calls.MALFORMED);
+        } else if (input.grow(message.get().heapBytes())) {
+            question = message.get().parse();
+            if (question == null) {
+                reject(Code.INVALID_ARGUMENT, Calls.MALFORMED);
+            }
+        } else {
+            reject(Code.RESOURCE_EXHAUSTED, input.refusal());
+        }
+    }
+
+    @Override
+    public void onHalfClose() {
+        if (question == null || decided) {
+            reject(Code.INVALID_ARGUMENT, "the call has no message");
+            return;
+        }
+        CompletionStage<GrpcReply<A>> reply = server.apply(question, caller);
+        decided = true;
+        question = null;
+        // Not a stage of the reply, which would keep the response on the heap while it is sent.
+        CompletableFuture<?> responded = new CompletableFuture<>();
+        served = responded;
+        var _ = reply.whenComplete((outcome, fault) -> {
+            responded.complete(null);
+            respond(outcome, fault);
+        });
+    }
+
+    @Override
+    public CompletionStage<?> served() {
+        return served;
+    }
+
+    @Override
+    public void onCancel() {
+        onComplete();
+    }
+
+    @Override
+    public void onComplete() {
+        // A request that is being served stays in memory after its client has left.
+        if (!decided) {
+            input.close();
+        }
+        output.close();
+    }
+
+    private void reject(Code code, String text) {
+        if (!decided) {
+            decided = true;
+            question = null;
+            input.close();
+            Calls.refuse(call, new Refusal(code, text));
+        }
+    }
+
+    private void respond(GrpcReply<A> reply, @Nullable Throwable fault) {
+        input.close();
+        if (fault != null) {
+            call.close(Status.INTERNAL.withDescription(fault.toString()), new Metadata());
+            return;
+        }
+        switch (reply) {
+            case GrpcReply.Answer<A> answer
+            when output.cover(answer.message().getSerializedSize()) -> {
+                call.sendHeaders(new Metadata());
+                call.sendMessage(answer.message());
+                call.close(Status.OK, new Metadata());
+            }
+            case GrpcReply.Answer<A> _ -> Calls.refuse(call, new Refusal(Code.RESOURCE_EXHAUSTED, output.refusal()));
+            case GrpcReply.Refused<A> refused -> Calls.refuse(call, refused.refusal());
+        }
+    }
+}

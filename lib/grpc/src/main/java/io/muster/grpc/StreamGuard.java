@@ -1,0 +1,203 @@
+package io.muster.grpc;
+
+import io.muster.common.admission.Allowance;
+import io.muster.common.admission.Budget;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/// Applies the budgets and the client timeout to the streams of one connection. It sits between Netty's decoder and
+/// gRPC, which reports only complete messages. For the connection's thread.
+final class StreamGuard extends Http2FrameListenerDecorator {
+    // The objects of Netty and gRPC, and the free bytes for input and output.
+    static final int CALL_BYTES = (3 << 10) + 2 * Allowance.FREE_BYTES;
+
+    // Time for a client to close its side of a call that the server has ended.
+    private static final int LINGER_SECONDS = 1;
+
+    private final Http2ConnectionHandler http2;
+    private final ChannelHandlerContext context;
+    private final GrpcPort.Limits limits;
+    private final Calls calls;
+    private final Map<Integer, StreamUsage> streams = new HashMap<>();
+    private final StreamWriter writer;
+
+    private StreamGuard(
+            Http2ConnectionHandler http2, ChannelHandlerContext context, GrpcPort.Limits limits, Calls calls) {
+        super(http2.decoder().frameListener());
+        this.http2 = http2;
+        this.context = context;
+        this.limits = limits;
+        this.calls = calls;
+        this.writer = new StreamWriter(http2, context);
+    }
+
+    /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
+    static StreamGuard install(ChannelHandlerContext context, GrpcPort.Limits limits, Calls calls) {
+        Http2ConnectionHandler http2 = (Http2ConnectionHandler) context.handler();
+        StreamGuard guard = new StreamGuard(http2, context, limits, calls);
+        http2.decoder().frameListener(guard);
+        http2.connection().addListener(guard.new Endings());
+        return guard;
+    }
+
+    StreamWriter writer() {
+        return writer;
+    }
+
+    /// The ID of the stream that the client has opened last. gRPC starts a call while it reads the headers.
+    int newestStream() {
+        return http2.connection().remote().lastStreamCreated();
+    }
+
+    // Netty's decoder turns the other overload into this one.
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext ctx,
+            int id,
+            Http2Headers headers,
+            int dependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean last)
+            throws Http2Exception {
+        if (!streams.containsKey(id)) {
+            String path = String.valueOf(headers.path());
+            boolean unary = calls.isUnary(path);
+            if (!enter(calls.mayWait(path))) {
+                throw overBudget(id, unary, limits.callBytes());
+            }
+            StreamUsage usage = new StreamUsage(
+                    http2.connection(), http2.connection().stream(id), unary, new Allowance(limits.bodyBytes()));
+            streams.put(id, usage);
+            if (!usage.admit(headers)) {
+                throw overBudget(id, unary, limits.bodyBytes());
+            }
+        }
+        super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean last)
+            throws Http2Exception {
+        StreamUsage usage = streams.get(id);
+        if (usage == null) {
+            throw Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "the call was rejected");
+        }
+        if (!usage.admit(data)) {
+            throw overBudget(id, usage.isUnary(), limits.bodyBytes());
+        }
+        if (usage.longestMessage() > limits.messageBytes()) {
+            throw rejected(id, Refusal.tooLarge(usage.longestMessage(), limits.messageBytes()));
+        }
+        // A slice of one byte would keep the whole read buffer in memory.
+        ByteBuf copy = Unpooled.copiedBuffer(data);
+        try {
+            return super.onDataRead(ctx, id, copy, padding, last);
+        } finally {
+            copy.release();
+            if (streams.containsKey(id)) {
+                usage.releaseReadFrames(last);
+            }
+        }
+    }
+
+    @Override
+    public void onWindowUpdateRead(ChannelHandlerContext ctx, int id, int increment) throws Http2Exception {
+        StreamUsage usage = streams.get(id);
+        if (usage != null) {
+            usage.granted(increment);
+        }
+        super.onWindowUpdateRead(ctx, id, increment);
+    }
+
+    /// Resets the streams of slow clients. Call once per client timeout.
+    void resetSlowStreams() {
+        Map.copyOf(streams).forEach((id, usage) -> {
+            if (!streams.containsKey(id)) {
+                return;
+            }
+            usage.releaseReadFrames(false);
+            if (usage.isTooSlow(limits)) {
+                limits.onTimeout().run();
+                // etcd's clients resume a watch after INTERNAL_ERROR, but not after CANCEL.
+                Http2Error error =
+                        limits.policy().strict() || usage.isUnary() ? Http2Error.CANCEL : Http2Error.INTERNAL_ERROR;
+                http2.onError(context, false, Http2Exception.streamError(id, error, "client timeout"));
+            }
+        });
+    }
+
+    // Streams and locks may stay for ever, so they must leave room for short calls.
+    private boolean enter(boolean mayWait) {
+        Budget budget = limits.callBytes();
+        return budget.enter(CALL_BYTES, mayWait && !limits.policy().strict() ? GrpcPort.spareForShortCalls(budget) : 0);
+    }
+
+    private Http2Exception overBudget(int id, boolean unary, Budget budget) {
+        if (limits.policy().strict()) {
+            // Clients report it as UNAVAILABLE, and retry after a pause.
+            return Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "memory budget exhausted");
+        }
+        // etcd's clients resume a watch only after UNAVAILABLE.
+        return rejected(id, new Refusal(unary ? Code.RESOURCE_EXHAUSTED : Code.UNAVAILABLE, budget.refusal()));
+    }
+
+    /// Sends the status of a call. The exception makes gRPC end the call and reset its stream.
+    private Http2Exception rejected(int id, Refusal refusal) {
+        Http2Stream stream = http2.connection().stream(id);
+        if (stream != null && stream.state().localSideOpen()) {
+            Http2Headers trailers = new DefaultHttp2Headers();
+            if (!stream.isHeadersSent()) {
+                trailers.status("200").add("content-type", "application/grpc");
+            }
+            trailers.addInt("grpc-status", refusal.code().number()).add("grpc-message", refusal.text());
+            var _ = http2.encoder().writeHeaders(context, id, trailers, 0, true, context.newPromise());
+        }
+        return Http2Exception.streamError(id, Http2Error.INTERNAL_ERROR, "the call was rejected");
+    }
+
+    private final class Endings extends Http2ConnectionAdapter {
+        @Override
+        public void onStreamHalfClosed(Http2Stream stream) {
+            if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+                int id = stream.id();
+                var _ = context.executor().schedule(() -> closeIfOpen(id), LINGER_SECONDS, TimeUnit.SECONDS);
+            }
+        }
+
+        // After a ping has timed out, gRPC resets the streams without a flush, and waits for those frames to be sent.
+        @Override
+        public void onGoAwaySent(int lastStreamId, long errorCode, ByteBuf debugData) {
+            context.executor().execute(() -> context.channel().flush());
+        }
+
+        @Override
+        public void onStreamClosed(Http2Stream stream) {
+            StreamUsage usage = streams.remove(stream.id());
+            if (usage != null) {
+                usage.close();
+                limits.callBytes().leave(CALL_BYTES);
+            }
+        }
+
+        private void closeIfOpen(int id) {
+            if (streams.containsKey(id)) {
+                var _ = http2.resetStream(context, id, Http2Error.NO_ERROR.code(), context.newPromise());
+                context.flush();
+            }
+        }
+    }
+}

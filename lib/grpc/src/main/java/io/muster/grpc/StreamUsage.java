@@ -1,0 +1,131 @@
+package io.muster.grpc;
+
+import io.muster.common.admission.Allowance;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.ProgressCheck;
+import io.muster.common.admission.ProgressCheck.Awaiting;
+import io.muster.common.admission.ProgressCheck.Sample;
+import io.netty.buffer.ByteBuf;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+
+/// The input that one HTTP/2 stream holds in memory, and its progress. For the connection's thread.
+final class StreamUsage implements AutoCloseable {
+    // The objects around each header and each frame. A client chooses how small they are.
+    private static final int OVERHEAD_BYTES = 128;
+
+    private final Http2Connection connection;
+    private final Http2Stream stream;
+    private final boolean unary;
+    private final Allowance input;
+    private final FrameScanner messages = FrameScanner.ofMessages();
+    private final ProgressCheck progress = new ProgressCheck();
+    private final Queue<Frames> unread = new ArrayDeque<>(1);
+    private long incompleteBytes;
+    private long granted;
+
+    /// Frames that gRPC drops when it has read up to `end`.
+    private record Frames(long end, long bytes) {}
+
+    /// @param unary whether the request is complete only when the client ends it
+    StreamUsage(Http2Connection connection, Http2Stream stream, boolean unary, Allowance input) {
+        this.connection = connection;
+        this.stream = stream;
+        this.unary = unary;
+        this.input = input;
+    }
+
+    /// Counts the headers until the stream ends; false if they exceed the budget.
+    boolean admit(Http2Headers headers) {
+        long bytes = 0;
+        for (Map.Entry<CharSequence, CharSequence> header : headers) {
+            bytes += header.getKey().length() + header.getValue().length() + OVERHEAD_BYTES / 2;
+        }
+        return input.grow(bytes);
+    }
+
+    /// Counts a DATA frame until gRPC has read every message in it; false if it exceeds the budget.
+    boolean admit(ByteBuf data) {
+        long bytes = (long) data.readableBytes() + OVERHEAD_BYTES;
+        long boundary = messages.boundary();
+        messages.scan(data);
+        if (!input.grow(bytes)) {
+            return false;
+        }
+        if (!messages.isWithinFrame()) {
+            unread.add(new Frames(messages.boundary(), incompleteBytes + bytes));
+            incompleteBytes = 0;
+        } else if (messages.boundary() > boundary) {
+            unread.add(new Frames(messages.boundary(), incompleteBytes));
+            incompleteBytes = bytes;
+        } else {
+            incompleteBytes += bytes;
+        }
+        return true;
+    }
+
+    boolean isUnary() {
+        return unary;
+    }
+
+    long longestMessage() {
+        return messages.longest();
+    }
+
+    /// @param last whether the client has just ended its request
+    void releaseReadFrames(boolean last) {
+        if (unary && !last) {
+            return; // gRPC keeps the message until the client ends the request
+        }
+        long read = messages.scanned() - unreadBytes();
+        while (!unread.isEmpty() && unread.element().end() <= read) {
+            input.shrink(unread.remove().bytes());
+        }
+    }
+
+    /// Records that the client has enlarged this stream's window.
+    void granted(int bytes) {
+        granted += bytes;
+    }
+
+    /// Whether the client has neither completed its message nor read the response since the previous call.
+    boolean isTooSlow(GrpcPort.Limits limits) {
+        Http2RemoteFlowController output = connection.remote().flowController();
+        long sent = output.initialWindowSize() + granted - output.windowSize(stream);
+        Awaiting awaiting = awaitsClient(limits.policy().strict()) ? Awaiting.HEAD : Awaiting.NOTHING;
+        // A client that takes its events slowly opens the window only now and then.
+        boolean mustRead = unary
+                || limits.policy().strict()
+                || isHalfFull(limits.responseBytes())
+                || isHalfFull(limits.largeResponseBytes());
+        boolean writing = mustRead && output.hasFlowControlled(stream);
+        return progress.isTooSlow(
+                new Sample(awaiting, messages.completed(), messages.scanned(), writing, sent), limits.timeout());
+    }
+
+    @Override
+    public void close() {
+        input.close();
+    }
+
+    // While the server has not read what arrived, the client may be waiting for its window.
+    private boolean awaitsClient(boolean strict) {
+        boolean incomplete = stream.state().remoteSideOpen() && (unary || messages.isWithinFrame());
+        // gRPC keeps a streaming call that its client has ended without a message.
+        boolean empty = (strict || unary) && messages.completed() == 0;
+        return (incomplete || empty) && unreadBytes() == 0;
+    }
+
+    private static boolean isHalfFull(Budget budget) {
+        return budget.used() > budget.most() / 2;
+    }
+
+    private int unreadBytes() {
+        return connection.local().flowController().unconsumedBytes(stream);
+    }
+}

@@ -1,0 +1,13 @@
+/// gRPC on a port that Jetty serves: the same address, connections and limits as HTTP/1.1.
+///
+/// Jetty accepts, decrypts and counts a connection (`GrpcPort`). gRPC's server, which is built on Netty, sees it as one
+/// of its own (`EndPointChannel`). Other modules see messages, futures and refusals here (`Services`), and neither
+/// gRPC's library nor Netty.
+///
+/// Every method gets the rules of `common.admission`. `ConnectionGuard` and `StreamGuard` apply the client timeout
+/// and count frames against the budgets; `SingleCall` and `StreamCall` count parsed requests and unsent responses.
+/// `ClientPolicy` separates a public service with short calls from a member, whose streams may be idle or slow.
+@NullMarked
+package io.muster.grpc;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,201 @@
+package io.muster.http.server;
+
+import io.muster.host.process.KeepAlive;
+import io.muster.http.tls.ServerTls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.thread.Invocable;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+import org.eclipse.jetty.util.thread.Scheduler;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The connector that accepts clients. It serves each connection on its selector's thread, as long as nothing
+/// has to wait.
+///
+/// Jetty answers on a thread of its pool, which costs more than a small response. When the server's handlers
+/// never block, all work for a connection runs on its selector's thread instead. This includes responses that
+/// another thread has produced: a whole batch of them costs one wake-up.
+public final class ClientConnector extends ChannelConnector {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnector.class);
+
+    private final PortUsage usage;
+    private final boolean handshakeMayBlock;
+    private final boolean grpcOnly;
+    private final Map<ManagedSelector, NewConnectionQueue> ofSelectors = new ConcurrentHashMap<>();
+
+    /// @param usage the usage of the port
+    ClientConnector(
+            Server server, HttpConfiguration http, HttpServerSetup.Listener listener, int selectors, PortUsage usage) {
+        super(
+                server,
+                new Resuming(server),
+                selectors,
+                usage,
+                listener.socket(),
+                factories(new VerbatimConnection.Factory(http, usage), listener.tls()));
+        ServerTls tls = listener.tls();
+        this.grpcOnly = listener.grpcOnly();
+        this.usage = usage;
+        this.handshakeMayBlock = tls != null && tls.handshakeMayBlock();
+    }
+
+    @Override
+    protected void doStart() throws Exception {
+        super.doStart();
+        SlowClientCheck.start(this, usage);
+    }
+
+    private static ConnectionFactory[] factories(ConnectionFactory http, @Nullable ServerTls tls) {
+        return tls == null
+                ? new ConnectionFactory[] {http}
+                : new ConnectionFactory[] {tls.before(http.getProtocol()), http};
+    }
+
+    /// Whether a request has arrived at an address that is reserved for gRPC.
+    static boolean isGrpcOnly(Request request) {
+        return request.getConnectionMetaData().getConnector() instanceof ClientConnector connector
+                && connector.grpcOnly;
+    }
+
+    /// Runs a task that does not block on the thread that serves the request's connection.
+    public static void runWhereServed(Request request, Runnable task) {
+        ServedEndPoint served =
+                ServedEndPoint.of(request.getConnectionMetaData().getConnection());
+        if (served != null) {
+            served.run(task);
+        } else {
+            request.getComponents().getExecutor().execute(task);
+        }
+    }
+
+    @Override
+    protected void configure(Socket accepted) {
+        super.configure(accepted);
+        try {
+            KeepAlive.of(accepted.getChannel());
+        } catch (IOException e) {
+            LOG.debug("no keep-alive on {}", accepted, e);
+        }
+    }
+
+    @Override
+    protected SocketChannelEndPoint newEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key) {
+        NewConnectionQueue newConnections = ofSelectors.computeIfAbsent(
+                selector, _ -> new NewConnectionQueue(task -> selector.submit(_ -> task.run()), System::nanoTime));
+        SocketChannelEndPoint endPoint = new ServedEndPoint(channel, selector, key, getScheduler(), newConnections);
+        endPoint.setIdleTimeout(getIdleTimeout());
+        return endPoint;
+    }
+
+    private final class ServedEndPoint extends SocketChannelEndPoint implements SlowClientCheck.Counting {
+        private final ManagedSelector selector;
+        private final NewConnectionQueue newConnections;
+
+        // Written by the thread that writes to the client, which is one at a time.
+        private volatile long sent;
+
+        ServedEndPoint(
+                SocketChannel channel,
+                ManagedSelector selector,
+                SelectionKey key,
+                Scheduler scheduler,
+                NewConnectionQueue newConnections) {
+            super(channel, selector, key, scheduler);
+            this.selector = selector;
+            this.newConnections = newConnections;
+        }
+
+        // Jetty uses this as the host of a request without a Host header, and rejects a file path.
+        @Override
+        public @Nullable SocketAddress getLocalSocketAddress() {
+            SocketAddress local = super.getLocalSocketAddress();
+            return local instanceof UnixDomainSocketAddress
+                    ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
+                    : local;
+        }
+
+        // The task for a connection that can be read or written.
+        @Override
+        public @Nullable Runnable onSelected() {
+            Runnable task = super.onSelected();
+            VerbatimConnection http = VerbatimConnection.on(this);
+            boolean stays = http != null && http.getMessagesIn() > 1;
+            if (task == null || stays || Invocable.getInvocationType(task) != InvocationType.NON_BLOCKING) {
+                return task;
+            }
+            if (handshakeMayBlock && http != null && http.getMessagesIn() == 0) {
+                return Invocable.from(InvocationType.BLOCKING, task);
+            }
+            newConnections.add(task);
+            return null;
+        }
+
+        @Override
+        public long sent() {
+            return sent;
+        }
+
+        @Override
+        @SuppressWarnings("NonAtomicVolatileUpdate")
+        public boolean flush(ByteBuffer... buffers) throws IOException {
+            long before = BufferUtil.remaining(buffers);
+            boolean all = super.flush(buffers);
+            sent += before - BufferUtil.remaining(buffers);
+            return all;
+        }
+
+        /// The end point that serves a connection, with or without TLS; null when another connector accepted
+        /// it.
+        static @Nullable ServedEndPoint of(Connection connection) {
+            EndPoint endPoint = connection.getEndPoint();
+            EndPoint outer = endPoint instanceof EndPoint.Wrapper tls ? tls.unwrap() : endPoint;
+            return outer instanceof ServedEndPoint served ? served : null;
+        }
+
+        /// Runs a task on the thread of this end point's selector.
+        void run(Runnable task) {
+            selector.submit(_ -> task.run());
+        }
+    }
+
+    /// The executor that Jetty uses. A task is the selector's own work when a client is accepted. It is a
+    /// connection when another thread has completed a response and the next request may already be there.
+    private record Resuming(Server server) implements Executor {
+        @Override
+        public void execute(Runnable task) {
+            if (task instanceof ManagedSelector.SelectorUpdate) {
+                task.run();
+                return;
+            }
+            ServedEndPoint served = task instanceof Connection connection ? ServedEndPoint.of(connection) : null;
+            if (served != null && server.getInvocationType() == InvocationType.NON_BLOCKING) {
+                if (!AnswerWave.keeps(task, served.newConnections)) {
+                    served.run(task);
+                }
+            } else {
+                server.getThreadPool().execute(task);
+            }
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.muster.http.server;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.common.admission.Body;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/// The usage of a client port, compared with its limits. May be used from any thread.
+public final class PortUsage {
+    private static final Logger LOG = LoggerFactory.getLogger(PortUsage.class);
+
+    private static final int FEW_CONNECTIONS = 100;
+
+    // The parts of the heap for responses and for large heads.
+    private static final int RESPONSE_SHARE = 8;
+    private static final int HEAD_SHARE = 32;
+
+    private static final int SIDE_HEADER_BYTES = 16 << 10;
+
+    final Limit connections;
+    final Limit headBytes;
+
+    /// Null if the port rejects new connections when it is full.
+    final @Nullable RecentConnections recent;
+
+    /// The bodies of callers that may not write. They have their own budget, so they cannot displace permitted writes.
+    final Limit unauthorizedBodyBytes;
+
+    /// The requests of the v3 API, whose callers are not known yet. They cannot displace v2's permitted writes either.
+    public final Limit v3BodyBytes;
+
+    public final Limit watches;
+    public final Limit pendingWrites;
+    public final Limit bodyBytes;
+
+    /// The memory of responses and pages, from when they are built until their client has read them.
+    public final Limit responseBytes;
+    private final ClientLimits limits;
+    private final int surplusMax;
+    private final AtomicInteger surplus = new AtomicInteger();
+    private final Set<Connection> surplusOfOthers = ConcurrentHashMap.newKeySet();
+    private final Counter largeHeads;
+    private final Counter largeBodies;
+    private final Counter slowClients;
+
+    /// @param meters the registry for usage, limits and rejections
+    public PortUsage(ClientLimits limits, MeterRegistry meters) {
+        this(limits, meters, null);
+    }
+
+    private PortUsage(ClientLimits limits, MeterRegistry meters, @Nullable RecentConnections recent) {
+        this.recent = recent;
+        this.limits = limits;
+        this.surplusMax = FileDescriptors.ofProcess().surplusConnections(limits.connections());
+        this.connections = new Limit("connections", limits.connections(), meters);
+        this.watches = new Limit("watches", limits.watches(), meters);
+        this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
+        this.bodyBytes = new Limit("body-bytes", limits.bodyBytes(), meters);
+        this.unauthorizedBodyBytes = new Limit(
+                "unauthorized-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
+        this.v3BodyBytes =
+                new Limit("v3-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
+        long forResponses = Runtime.getRuntime().maxMemory() / RESPONSE_SHARE;
+        this.responseBytes = new Limit(
+                "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);
+        long forHeads = Math.max(Runtime.getRuntime().maxMemory() / HEAD_SHARE, 2L * limits.headerBytes());
+        this.headBytes = new Limit(
+                "total-header-bytes", "its limit of " + forHeads + " bytes for large headers", forHeads, meters);
+        this.largeHeads = Limit.refusals("header-bytes", meters);
+        this.largeBodies = Limit.refusals("request-bytes", meters);
+        this.slowClients = Limit.refusals("client-timeout", meters);
+    }
+
+    /// The usage of a new port. As in etcd, the number of connections is limited by the system's file
+    /// descriptors.
+    ///
+    /// @param meters the registry for usage, limits and rejections
+    public static PortUsage ofPort(ClientLimits limits, MeterRegistry meters) {
+        return ofPort(limits, 0, meters);
+    }
+
+    /// The usage of a member's client port, which leaves `storeDescriptors` to the v3 store.
+    public static PortUsage ofPort(ClientLimits limits, int storeDescriptors, MeterRegistry meters) {
+        long most = FileDescriptors.ofProcess().clientConnections(storeDescriptors);
+        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), meters);
+    }
+
+    /// The usage of a proxy's client port.
+    public static PortUsage ofProxyPort(ClientLimits limits, MeterRegistry meters) {
+        long most = FileDescriptors.ofProcess().proxyConnections();
+        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), meters);
+    }
+
+    /// The usage of a metrics or peer port. It shares nothing with the client port, so it serves when that is full.
+    public static PortUsage ofSidePort(Duration clientTimeout) {
+        int connections = FileDescriptors.ofProcess().sideConnections();
+        return new PortUsage(
+                new ClientLimits(connections, 0, 0, 2L * Body.DEFAULT_BYTES, SIDE_HEADER_BYTES, clientTimeout),
+                new CompositeMeterRegistry(),
+                new RecentConnections(connections));
+    }
+
+    /// Responds to a request on a surplus connection, which is then closed.
+    ///
+    /// @return whether it was one
+    public boolean refuses(Request request, Response response, Callback callback) {
+        if (!VerbatimConnection.isSurplus(request)) {
+            return false;
+        }
+        response.getHeaders().put(HttpHeader.CONNECTION, "close");
+        connections.refuse(response, callback);
+        return true;
+    }
+
+    /// The message for a client whose surplus connection does not speak HTTP/1.1; empty when it has a place.
+    public Optional<String> refusal(Connection connection) {
+        return surplusOfOthers.contains(connection) ? Optional.of(connections.refusal()) : Optional.empty();
+    }
+
+    /// Counts a surplus connection, which stays open until it is rejected; false when there are too many even
+    /// of those.
+    boolean beginSurplus() {
+        if (surplus.incrementAndGet() <= surplusMax) {
+            return true;
+        }
+        surplus.decrementAndGet();
+        return false;
+    }
+
+    void endSurplus() {
+        surplus.decrementAndGet();
+    }
+
+    /// Counts a connection in the place of the one before it, until it closes.
+    void passPlaceTo(Connection next, boolean isSurplus) {
+        if (isSurplus) {
+            surplusOfOthers.add(next);
+        }
+        next.addEventListener(new Connection.Listener() {
+            @Override
+            public void onClosed(Connection closed) {
+                if (isSurplus) {
+                    surplusOfOthers.remove(closed);
+                    endSurplus();
+                } else {
+                    connections.leave();
+                }
+            }
+        });
+    }
+
+    int headerBytes() {
+        return limits.headerBytes();
+    }
+
+    /// The client timeout.
+    public Duration patience() {
+        return limits.patience();
+    }
+
+    void bodyWasTooLarge() {
+        largeBodies.increment();
+    }
+
+    public void clientWasTooSlow() {
+        slowClients.increment();
+    }
+
+    /// Counts a request that Jetty has rejected with this status.
+    void refusedByJetty(int status) {
+        if (status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 || status == HttpStatus.URI_TOO_LONG_414) {
+            largeHeads.increment();
+        }
+    }
+
+    private static int openable(int connections, long most) {
+        if (connections <= most) {
+            return connections;
+        }
+        // Without an explicit number, an ordinary limit is no reason for a warning at each start.
+        LOG.atLevel(
+                        connections == ClientLimits.DEFAULT.connections() && most >= FEW_CONNECTIONS
+                                ? Level.DEBUG
+                                : Level.WARN)
+                .log(
+                        "file descriptor limit[{}] of this process allows {} client connections, not {}; raise it, or set"
+                                + " --max-connections",
+                        FileDescriptors.ofProcess().limit(),
+                        most,
+                        connections);
+        return (int) most;
+    }
+}

@@ -1,0 +1,23 @@
+package io.muster.http.server;
+
+/// The reason why admission rejects a request.
+public enum Rejection {
+    /// The body exceeds its route's limit.
+    TOO_LARGE(413),
+    /// There is no room for the body next to those of other requests.
+    NO_ROOM(503),
+    /// The client disconnected or broke the protocol.
+    BROKEN(400),
+    DEEP_PATH(400),
+    DEEP_JSON(400);
+
+    private final int status;
+
+    Rejection(int status) {
+        this.status = status;
+    }
+
+    public int status() {
+        return status;
+    }
+}

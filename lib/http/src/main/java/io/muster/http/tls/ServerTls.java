@@ -1,0 +1,197 @@
+package io.muster.http.tls;
+
+import io.muster.common.os.Reason;
+import io.muster.common.tls.SubjectNames;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TrustedCas;
+import io.muster.common.tls.UnusableTls;
+import java.net.InetSocketAddress;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.io.ssl.SslHandshakeListener;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The server side of TLS for any number of listeners.
+///
+/// As in etcd, the files are checked for changes at each new connection. New files apply from then on, and
+/// existing connections stay open. Unusable new files are reported, and the previous ones stay in use.
+/// Clients cannot resume sessions from before the change.
+public final class ServerTls {
+    private static final Logger LOG = LoggerFactory.getLogger(ServerTls.class);
+
+    private static final String USER = ServerTls.class.getName() + ".user";
+
+    private final TlsFiles files;
+    private final ClientAuthentication clients;
+    private final TlsRules rules;
+    private final SslContextFactory.Server factory;
+
+    // Guarded by this.
+    private String stamp;
+    private Optional<TlsFiles.Validity> validity;
+
+    private ServerTls(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
+        this.files = files;
+        this.clients = clients;
+        this.rules = rules;
+        this.stamp = files.stamp();
+        this.factory = new SslContextFactory.Server() {
+            @Override
+            public void customize(SSLEngine engine) {
+                super.customize(engine);
+                rules.protocols().restrict(engine);
+            }
+        };
+        factory.setSslContext(files.context(rules::check));
+        factory.setNeedClientAuth(clients.required());
+        this.validity = files.validity();
+    }
+
+    /// What a listener does with client certificates.
+    ///
+    /// @param required whether to reject clients without a certificate from a trusted CA
+    /// @param namesUser whether the certificate's CN is the client's user name
+    /// @param checksAddress whether the certificate must match the client's address, see [AddressCheck]
+    public record ClientAuthentication(boolean required, boolean namesUser, boolean checksAddress) {}
+
+    /// Reads the files.
+    ///
+    /// @param clientsShowCertificates whether to reject clients without a certificate signed by the
+    ///     authorities of `files`
+    /// @throws UnusableTls naming the file, and the certificate if there is one
+    public static ServerTls of(TlsFiles files, boolean clientsShowCertificates) throws UnusableTls {
+        return of(files, new ClientAuthentication(clientsShowCertificates, false, false), TlsRules.NONE);
+    }
+
+    /// Reads the files of a listener with further restrictions.
+    public static ServerTls of(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
+        rules.load();
+        return new ServerTls(files, clients, rules);
+    }
+
+    /// Whether a handshake may wait for DNS lookups.
+    public boolean handshakeMayBlock() {
+        return clients.checksAddress();
+    }
+
+    /// The TLS layer of a listener.
+    ///
+    /// @param next the name of the protocol above it
+    public SslConnectionFactory before(String next) {
+        SslConnectionFactory connections = new SslConnectionFactory(factory, next) {
+            @Override
+            public Connection newConnection(Connector connector, EndPoint endPoint) {
+                refresh();
+                return super.newConnection(connector, endPoint);
+            }
+
+            @Override
+            protected SslConnection newSslConnection(Connector connector, EndPoint endPoint, SSLEngine engine) {
+                if (connector.getProtocols().contains("h2c")) {
+                    engine.setHandshakeApplicationProtocolSelector((_, offered) -> protocol(offered));
+                }
+                return new CoalescingConnection(this, connector, endPoint, engine);
+            }
+        };
+        connections.addBean(new SslHandshakeListener() {
+            @Override
+            public void handshakeSucceeded(Event event) throws SSLException {
+                if (clients.required()) {
+                    admit(event);
+                }
+            }
+
+            @Override
+            public void handshakeFailed(Event event, Throwable failure) {
+                logRejection(event, failure);
+            }
+        });
+        // This would compare the requested host with the certificate, but any name is accepted.
+        connections.setEnsureSecureRequestCustomizer(false);
+        return connections;
+    }
+
+    /// The CN of the client's verified certificate; empty when it sent none, or when CNs are not user names.
+    public static Optional<String> commonName(EndPoint endPoint) {
+        EndPoint.SslSessionData data = endPoint.getSslSessionData();
+        SSLSession session = data == null ? null : data.sslSession();
+        return session != null && session.getValue(USER) instanceof String user ? Optional.of(user) : Optional.empty();
+    }
+
+    // A resumed session skips the trust manager, so whatever can change is checked after every handshake.
+    private void admit(SslHandshakeListener.Event event) throws SSLException {
+        SSLSession session = event.getSSLEngine().getSession();
+        try {
+            List<X509Certificate> chain = Stream.of(session.getPeerCertificates())
+                    .map(X509Certificate.class::cast)
+                    .toList();
+            TrustedCas.requireUsable(chain.getFirst(), TrustedCas.CLIENT_AUTH);
+            rules.check(chain);
+            if (clients.checksAddress()
+                    && event.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote) {
+                AddressCheck.require(chain.getFirst(), remote.getAddress());
+            }
+            if (clients.namesUser()) {
+                SubjectNames.commonName(chain.getFirst().getSubjectX500Principal())
+                        .ifPresent(user -> session.putValue(USER, user));
+            }
+        } catch (CertificateException | SSLPeerUnverifiedException | RuntimeException e) {
+            // Jetty closes the connection only for an SSLException.
+            logRejection(event, e);
+            throw new SSLHandshakeException(Reason.of(e), e);
+        }
+    }
+
+    private static void logRejection(SslHandshakeListener.Event event, Throwable failure) {
+        LOG.info("TLS handshake error from {}: {}", event.getEndPoint().getRemoteSocketAddress(), Reason.of(failure));
+    }
+
+    // HTTP/2 is for those that speak nothing else. Without a choice, a client goes on with what it thinks best.
+    private static String protocol(List<String> offered) {
+        return Stream.of("http/1.1", "h2").filter(offered::contains).findFirst().orElse("");
+    }
+
+    private synchronized void refresh() {
+        String now = files.stamp();
+        if (now.equals(stamp)) {
+            return;
+        }
+        stamp = now;
+        try {
+            SSLContext context = files.context(rules::check);
+            factory.reload(f -> f.setSslContext(context));
+            validity = files.validity();
+            LOG.info("reloaded the TLS files certificate={}", files.certificate());
+        } catch (UnusableTls e) {
+            LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
+        } catch (Exception e) {
+            throw new IllegalStateException("TLS cannot be set up again", e);
+        }
+    }
+
+    public boolean requiresCertificate() {
+        return clients.required();
+    }
+
+    /// The validity of the files that the next connection uses.
+    public synchronized Optional<TlsFiles.Validity> validity() {
+        refresh();
+        return validity;
+    }
+}
