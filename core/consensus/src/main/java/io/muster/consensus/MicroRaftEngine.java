@@ -121,8 +121,7 @@ public final class MicroRaftEngine implements RaftEngine {
         storage.forgetRecoveredEntries();
     }
 
-    /// Starts to take part in the group. Completes when all entries that this member knows to be committed
-    /// are applied.
+    @Override
     public CompletableFuture<Void> start() {
         heartbeat.start(watchdog);
         repeat(
@@ -225,9 +224,7 @@ public final class MicroRaftEngine implements RaftEngine {
         thread.submit(() -> thread.withoutQueueing(() -> hear(message)));
     }
 
-    /// Handles a message if its sender is trusted when the engine's thread gets to it.
-    ///
-    /// @throws IllegalArgumentException when the bytes are not a message
+    @Override
     public void receive(long from, ByteBuffer bytes, Supplier<Trust> trust) {
         RaftMessage message = MessageReader.decode(from, bytes);
         transport.received(message);
@@ -238,27 +235,27 @@ public final class MicroRaftEngine implements RaftEngine {
         });
     }
 
-    /// The index of the last entry, or of the snapshot when no entry follows it.
+    @Override
     public long lastIndex() {
         return node.lastIndex();
     }
 
-    /// For the engine's thread.
+    @Override
     public LogStart logStart() {
         return LogStart.of(node);
     }
 
-    /// Returns once the log is durable up to an entry. For the engine's thread.
+    @Override
     public void flushThrough(long index) {
         store.flushThrough(index);
     }
 
-    /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
+    @Override
     public void distrustLog() {
         emptyLog.distrust();
     }
 
-    /// See [EngineNode#dropUncommitted]. For the engine's thread.
+    @Override
     public void dropUncommitted(long index) {
         node.dropUncommitted(index);
     }
@@ -288,18 +285,17 @@ public final class MicroRaftEngine implements RaftEngine {
         return transfer.instead(to, message);
     }
 
-    /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
-    /// its own is committed, see [EmptyLog]. May be called from any thread.
+    @Override
     public boolean counts() {
         return emptyLog.counts();
     }
 
-    /// Call when a write that this member has proposed since its start is applied.
+    @Override
     public void ownWriteCommitted() {
         thread.submit(emptyLog::ownWriteCommitted);
     }
 
-    /// Call when such a write had no outcome in time.
+    @Override
     public void ownWriteFailed() {
         thread.submit(emptyLog::ownWriteFailed);
     }
@@ -309,16 +305,17 @@ public final class MicroRaftEngine implements RaftEngine {
         return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
     }
 
-    /// Handles a heartbeat of a member whose disk is slow.
+    @Override
     public void receiveHeartbeat(long from, int term) {
         thread.submit(() -> heartbeat.received(from, term));
     }
 
-    /// The length of the log's present or recent wait for the disk, if the disk was slow; otherwise zero.
+    @Override
     public Duration slowDisk() {
         return diskWait.slow();
     }
 
+    @Override
     public EngineWatchdog watchdog() {
         return watchdog;
     }
@@ -348,12 +345,12 @@ public final class MicroRaftEngine implements RaftEngine {
         thread.submit(task);
     }
 
-    /// Soon drops as much of the log as possible, because memory is short.
+    @Override
     public void relieveMemory() {
         thread.submit(transfer::relieveMemory);
     }
 
-    /// Retries to save a snapshot for which there was no space.
+    @Override
     public void retrySnapshot() {
         thread.submit(transfer::retrySnapshot);
     }
@@ -390,8 +387,7 @@ public final class MicroRaftEngine implements RaftEngine {
         });
     }
 
-    /// Ends the process, or only the member in tests. Later effects of the fault, on any thread, would only
-    /// hide its cause.
+    @Override
     public void halt(Throwable fault) {
         thread.loop().stopNow();
         halt.once(fault);

@@ -5,10 +5,15 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
-/// The interface to the Raft engine. Every method may be called from any thread, and none blocks except
-/// [#close]. Callbacks and the [Replica] run on the engine's thread.
+/// The interface to the Raft engine. Unless stated otherwise, a method may be called from any thread, and only
+/// [#close] blocks. Callbacks and the [Replica] run on the engine's thread.
 public interface RaftEngine extends AutoCloseable {
+    /// Starts to take part in the group. Completes when all entries that this member knows to be committed
+    /// are applied.
+    CompletableFuture<Void> start();
+
     /// This member's present view of its group.
     RaftStatus status();
 
@@ -36,6 +41,14 @@ public interface RaftEngine extends AutoCloseable {
     /// @throws IllegalArgumentException when the bytes are not a message
     void receive(long from, ByteBuffer message);
 
+    /// Handles a message if its sender is trusted when the engine's thread gets to it.
+    ///
+    /// @throws IllegalArgumentException when the bytes are not a message
+    void receive(long from, ByteBuffer bytes, Supplier<Trust> trust);
+
+    /// Handles a heartbeat of a member whose disk is slow.
+    void receiveHeartbeat(long from, int term);
+
     /// Runs a task repeatedly on the engine's thread, with this pause in between.
     void repeat(Runnable task, Duration pause);
 
@@ -60,6 +73,48 @@ public interface RaftEngine extends AutoCloseable {
     ///
     /// @param suited whether a member may become the leader
     CompletableFuture<Boolean> handOver(LongPredicate suited);
+
+    /// The index of the last entry, or of the snapshot when no entry follows it.
+    long lastIndex();
+
+    /// The beginning of the log that the engine holds. For the engine's thread.
+    LogStart logStart();
+
+    /// Returns once the log is durable up to an entry. For the engine's thread.
+    void flushThrough(long index);
+
+    /// Treats this member as one that has lost its disk, see [EmptyLog]. For the engine's thread.
+    void distrustLog();
+
+    /// Durably removes a follower's entries from this index on, unless one of them is committed. For the engine's
+    /// thread.
+    void dropUncommitted(long index);
+
+    /// Whether this member counts for majorities. One that may have lost its disk does not until a write of
+    /// its own is committed, see [EmptyLog].
+    boolean counts();
+
+    /// Call when a write that this member has proposed since its start is applied.
+    void ownWriteCommitted();
+
+    /// Call when such a write had no outcome in time.
+    void ownWriteFailed();
+
+    /// The length of the log's present or recent wait for the disk, if the disk was slow; otherwise zero.
+    Duration slowDisk();
+
+    /// Tells how long the engine's thread has made no progress.
+    EngineWatchdog watchdog();
+
+    /// Soon drops as much of the log as possible, because memory is short.
+    void relieveMemory();
+
+    /// Retries to save a snapshot for which there was no space.
+    void retrySnapshot();
+
+    /// Ends the process, or only the member in tests. Later effects of the fault, on any thread, would only
+    /// hide its cause.
+    void halt(Throwable fault);
 
     /// Stops the engine. It then sends and writes nothing more.
     @Override

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 public final class LogProbe {
     private final EngineNode node;
 
-    public LogProbe(MicroRaftEngine engine) {
-        this.node = engine.node();
+    public LogProbe(RaftEngine engine) {
+        this.node = ((MicroRaftEngine) engine).node();
     }
 
     public int term() {

@@ -1,7 +1,7 @@
 package io.muster.member;
 
 import io.muster.common.os.Reason;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -28,7 +28,7 @@ final class AddressMover {
     private final Storage storage;
     private final Store store;
     private final Keyspace keyspace;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private final Function<MemberChange, CompletableFuture<CommandOutcome>> propose;
     private final long self;
     private volatile PendingAddresses pending;
@@ -40,7 +40,7 @@ final class AddressMover {
             Storage storage,
             Store store,
             Keyspace keyspace,
-            MicroRaftEngine engine,
+            RaftEngine engine,
             Function<MemberChange, CompletableFuture<CommandOutcome>> propose) {
         this.storage = storage;
         this.store = store;

@@ -3,8 +3,8 @@ package io.muster.member;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.muster.consensus.MicroRaftEngine;
 import io.muster.consensus.Outbox;
+import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.wire.StoreDigest;
@@ -33,7 +33,7 @@ final class DataChecks implements MeterBinder, AutoCloseable {
     private final CheckSettings settings;
     private final ReplicatedState state;
     private final DigestLog v3Digests;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private final Supplier<Set<Long>> otherHistory;
     private final Scheduler scheduler;
     private final DivergenceCheck comparison;
@@ -47,7 +47,7 @@ final class DataChecks implements MeterBinder, AutoCloseable {
             ReplicatedKeyspace keyspace,
             ReplicatedState state,
             DigestLog v3Digests,
-            MicroRaftEngine engine,
+            RaftEngine engine,
             Storage storage,
             Outbox outbox,
             Supplier<Set<Long>> otherHistory,

@@ -1,7 +1,7 @@
 package io.muster.member;
 
 import io.muster.consensus.FrameKind;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.consensus.Trust;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.Store;
@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class HistoryGate implements FrameReceiver {
     private final OwnHistory own;
     private final HistoryWatch watch;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private final Store store;
     private final FrameReceiver frames;
     private @Nullable HistoryClaim claim;
     private boolean witnessed;
     private boolean unclaimed;
 
-    HistoryGate(OwnHistory own, HistoryWatch watch, MicroRaftEngine engine, Store store, FrameReceiver frames) {
+    HistoryGate(OwnHistory own, HistoryWatch watch, RaftEngine engine, Store store, FrameReceiver frames) {
         this.own = own;
         this.watch = watch;
         this.engine = engine;

@@ -1,7 +1,7 @@
 package io.muster.member;
 
 import io.muster.consensus.MemberRole;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -36,7 +36,7 @@ final class HistoryWatch {
     private record Peer(HistoryClaim claim, boolean witnessed) {}
 
     private final OwnHistory own;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private final MemberLinks links;
     private final Store store;
     private final ReplicatedKeyspace keyspace;
@@ -50,7 +50,7 @@ final class HistoryWatch {
 
     HistoryWatch(
             OwnHistory own,
-            MicroRaftEngine engine,
+            RaftEngine engine,
             MemberLinks links,
             Store store,
             ReplicatedKeyspace keyspace,

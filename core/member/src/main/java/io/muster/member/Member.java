@@ -2,7 +2,7 @@ package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.consensus.AppendStats;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.consensus.RaftProgress;
 import io.muster.consensus.RaftStatus;
 import io.muster.keyspace.Command;
@@ -237,7 +237,7 @@ public final class Member implements MemberView, AutoCloseable {
         return parts;
     }
 
-    MicroRaftEngine engine() {
+    RaftEngine engine() {
         return parts.engine;
     }
 

@@ -1,7 +1,7 @@
 package io.muster.member;
 
 import io.muster.consensus.FrameKind;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
 import java.nio.BufferUnderflowException;
@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 
 /// What other members send, handed to the part that it is for.
 record MemberFrames(
-        MicroRaftEngine engine,
+        RaftEngine engine,
         ReplicatedKeyspace keyspace,
         DataChecks checks,
         DiskSpaceWatch space,

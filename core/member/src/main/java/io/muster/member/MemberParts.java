@@ -6,6 +6,7 @@ import io.muster.consensus.EngineSettings;
 import io.muster.consensus.ForcedGroup;
 import io.muster.consensus.MemberRole;
 import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.Command;
@@ -48,7 +49,7 @@ final class MemberParts {
     final ReplicatedKeyspace keyspace;
     final ReplicatedState state;
     final V3Replica v3;
-    final MicroRaftEngine engine;
+    final RaftEngine engine;
     final ClientKeyspace clients;
     private final DiskSpaceWatch space;
     private final MemoryWatch memory;

@@ -1,6 +1,6 @@
 package io.muster.member;
 
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.membership.ClusterMembers;
@@ -23,7 +23,7 @@ final class MemberPublisher {
     private final MemberInfo self;
     private final Store store;
     private final ReplicatedKeyspace keyspace;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private final LongSupplier snapshotsLoaded;
     private volatile boolean underWay;
     private long snapshotsAtProposal;
@@ -33,7 +33,7 @@ final class MemberPublisher {
             MemberInfo self,
             Store store,
             ReplicatedKeyspace keyspace,
-            MicroRaftEngine engine,
+            RaftEngine engine,
             LongSupplier snapshotsLoaded) {
         this.clusterId = clusterId;
         this.self = self;

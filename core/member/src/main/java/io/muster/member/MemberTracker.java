@@ -1,7 +1,7 @@
 package io.muster.member;
 
 import io.muster.consensus.Group;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
@@ -11,7 +11,7 @@ import java.util.List;
 /// Keeps the links and the data directory's list of members in step with the cluster.
 final class MemberTracker {
     private final Store store;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private final MemberLinks links;
     private final KnownMembers known;
     private final Storage storage;
@@ -19,7 +19,7 @@ final class MemberTracker {
     private long followedSince;
     private List<MemberInfo> remembered = List.of();
 
-    MemberTracker(Store store, MicroRaftEngine engine, MemberLinks links, KnownMembers known, Storage storage) {
+    MemberTracker(Store store, RaftEngine engine, MemberLinks links, KnownMembers known, Storage storage) {
         this.store = store;
         this.engine = engine;
         this.links = links;

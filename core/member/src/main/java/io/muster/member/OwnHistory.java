@@ -3,8 +3,8 @@ package io.muster.member;
 import io.muster.common.os.Reason;
 import io.muster.common.tls.Digests;
 import io.muster.consensus.LogStart;
-import io.muster.consensus.MicroRaftEngine;
 import io.muster.consensus.Operation;
+import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
 import io.muster.member.peer.Greeting;
@@ -36,7 +36,7 @@ final class OwnHistory {
     private final long self;
     private final Storage storage;
     private final Store store;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private History history;
     private boolean unsaved;
     private boolean holds;
@@ -50,7 +50,7 @@ final class OwnHistory {
     /// Call before the engine starts.
     ///
     /// @throws UnusableDataDir when the history cannot be read or saved
-    OwnHistory(Storage storage, Store store, MicroRaftEngine engine) {
+    OwnHistory(Storage storage, Store store, RaftEngine engine) {
         this.self = storage.identity().memberId();
         this.storage = storage;
         this.store = store;

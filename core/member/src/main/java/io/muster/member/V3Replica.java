@@ -1,7 +1,7 @@
 package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.store.Store;
@@ -43,7 +43,7 @@ final class V3Replica {
     record Setup(
             Machine machine,
             Storage storage,
-            MicroRaftEngine engine,
+            RaftEngine engine,
             Store store,
             ReplicatedKeyspace keyspace,
             long patienceNanos,

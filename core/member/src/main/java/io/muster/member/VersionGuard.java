@@ -2,7 +2,7 @@ package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.muster.consensus.MicroRaftEngine;
+import io.muster.consensus.RaftEngine;
 import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.store.Store;
@@ -22,10 +22,10 @@ public final class VersionGuard implements MeterBinder {
     private final int supported;
     private final Store store;
     private final Storage storage;
-    private final MicroRaftEngine engine;
+    private final RaftEngine engine;
     private int saved = ClusterRecord.FIRST_VERSION;
 
-    VersionGuard(int supported, Store store, Storage storage, MicroRaftEngine engine) {
+    VersionGuard(int supported, Store store, Storage storage, RaftEngine engine) {
         this.supported = supported;
         this.store = store;
         this.storage = storage;

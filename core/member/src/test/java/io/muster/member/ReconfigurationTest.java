@@ -5,22 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.muster.consensus.Group;
 import io.muster.consensus.GroupStep;
 import io.muster.consensus.MemberRole;
-import io.muster.consensus.Operation;
 import io.muster.consensus.RaftEngine;
-import io.muster.consensus.RaftProgress;
 import io.muster.consensus.RaftStatus;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
-import java.nio.ByteBuffer;
-import java.time.Duration;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
 /// The order in which members of a group come to count.
@@ -33,7 +27,7 @@ class ReconfigurationTest {
     private final Set<Long> connected = new HashSet<>(Set.of(FIRST));
     private List<MemberInfo> members = List.of(member(LEADER, "leader"), member(FIRST, ""), member(NEXT, ""));
     private final Reconfiguration reconfiguration = new Reconfiguration(
-            LEADER, engine, () -> ClusterMembers.NONE, () -> members, connected::contains, () -> {});
+            LEADER, engine.asEngine(), () -> ClusterMembers.NONE, () -> members, connected::contains, () -> {});
 
     /// Whoever is named is seen by clients, who then may switch off any one of three: the two others must be able to
     /// go on.
@@ -68,28 +62,28 @@ class ReconfigurationTest {
     }
 
     /// An engine that leads, and agrees on each step at once.
-    private static final class Steps implements RaftEngine {
+    private static final class Steps {
         private final List<String> taken = new ArrayList<>();
         private final Set<Long> group = new TreeSet<>(Set.of(LEADER));
         private final Set<Long> voters = new TreeSet<>(Set.of(LEADER));
 
-        @Override
-        public RaftStatus status() {
-            return new RaftStatus(MemberRole.LEADER, 1, taken.size(), LEADER);
+        RaftEngine asEngine() {
+            return (RaftEngine) Proxy.newProxyInstance(
+                    RaftEngine.class.getClassLoader(),
+                    new Class<?>[] {RaftEngine.class},
+                    (_, method, arguments) -> switch (method.getName()) {
+                        case "status" -> new RaftStatus(MemberRole.LEADER, 1, taken.size(), LEADER);
+                        case "group" -> new Group(Set.copyOf(group), Set.copyOf(voters), taken.size(), false);
+                        case "hasCaughtUp" -> true;
+                        case "change" -> {
+                            change((GroupStep) arguments[0], (Long) arguments[1], (Runnable) arguments[2]);
+                            yield null;
+                        }
+                        default -> throw new UnsupportedOperationException(method.getName());
+                    });
         }
 
-        @Override
-        public RaftProgress progress() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Group group() {
-            return new Group(Set.copyOf(group), Set.copyOf(voters), taken.size(), false);
-        }
-
-        @Override
-        public void change(GroupStep step, long member, Runnable over) {
+        private void change(GroupStep step, long member, Runnable over) {
             taken.add(step + " " + member);
             switch (step) {
                 case ADD_LEARNER -> group.add(member);
@@ -101,53 +95,5 @@ class ReconfigurationTest {
             }
             over.run();
         }
-
-        @Override
-        public boolean hasCaughtUp(long member) {
-            return true;
-        }
-
-        @Override
-        public long committed() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void propose(Operation.Batch batch, Runnable refused) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void readIndex(LongConsumer index, Runnable refused) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void receive(long from, ByteBuffer message) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void repeat(Runnable task, Duration pause) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public boolean isSilent(long member, Duration time) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public CompletableFuture<Boolean> handOver(LongPredicate suited) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {}
     }
 }
