@@ -1,8 +1,6 @@
 package io.muster.embedded;
 
 import io.muster.host.process.StartFailure;
-import io.muster.keyspace.ErrorCode;
-import io.muster.keyspace.Failure;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -57,9 +55,8 @@ final class MemberRun {
         return isRunning()
                 && view().status().leaderId() != 0
                 && view().keyspace()
-                        .get(MemberView.BARRIER)
-                        .thenApply(outcome ->
-                                !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL))
+                        .barrier()
+                        .thenApply(Optional::isEmpty)
                         .completeOnTimeout(false, READ_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                         .join();
     }

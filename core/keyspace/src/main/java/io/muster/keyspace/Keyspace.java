@@ -1,5 +1,6 @@
 package io.muster.keyspace;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// The interface to a keyspace, local or replicated. Every method may be called from any thread, and none
@@ -15,6 +16,15 @@ public interface Keyspace {
 
     /// Reads a node.
     CompletableFuture<Outcome> get(Read read);
+
+    /// Waits until this member has applied every write that was acknowledged before the call, as a linearizable
+    /// read does. Completes with the failure if no quorum confirms that.
+    default CompletableFuture<Optional<Failure>> barrier() {
+        return get(Read.BARRIER)
+                .thenApply(outcome -> outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL
+                        ? Optional.of(failure)
+                        : Optional.empty());
+    }
 
     /// Starts a watch. The listener may be called before this returns.
     Watch watch(WatchRequest follow, Watch.Listener listener);

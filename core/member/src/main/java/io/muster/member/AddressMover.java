@@ -3,8 +3,6 @@ package io.muster.member;
 import io.muster.common.os.Reason;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.CommandOutcome;
-import io.muster.keyspace.ErrorCode;
-import io.muster.keyspace.Failure;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
@@ -62,9 +60,8 @@ final class AddressMover {
         }
         if (!current) {
             underWay = true;
-            var _ = keyspace.get(MemberView.BARRIER).whenComplete((outcome, _) -> {
-                current = outcome != null
-                        && !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL);
+            var _ = keyspace.barrier().whenComplete((failure, fault) -> {
+                current = fault == null && failure.isEmpty();
                 underWay = false;
             });
             return;

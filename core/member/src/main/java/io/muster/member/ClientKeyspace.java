@@ -1,6 +1,5 @@
 package io.muster.member;
 
-import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.KeyCommand;
@@ -76,9 +75,9 @@ final class ClientKeyspace implements Keyspace {
             return request.get();
         }
         Access authorizedBy = access.get();
-        return keyspace.get(MemberView.BARRIER).thenCompose(outcome -> {
-            if (outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL) {
-                return CompletableFuture.completedFuture(failed.apply(failure));
+        return keyspace.barrier().thenCompose(failure -> {
+            if (failure.isPresent()) {
+                return CompletableFuture.completedFuture(failed.apply(failure.get()));
             }
             caughtUp = true;
             return isOutdated(authorizedBy)

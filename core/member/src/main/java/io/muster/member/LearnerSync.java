@@ -6,8 +6,6 @@ import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.CommandOutcome;
-import io.muster.keyspace.ErrorCode;
-import io.muster.keyspace.Failure;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.ClusterMembers;
@@ -55,9 +53,9 @@ final class LearnerSync {
 
     /// Runs the promotion if the member is a started learner that is in sync with the leader.
     CompletableFuture<CommandOutcome> ifInSync(long id, Supplier<CompletableFuture<CommandOutcome>> promotion) {
-        return keyspace.get(MemberView.BARRIER)
-                .thenCompose(read -> read instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL
-                        ? CompletableFuture.<CommandOutcome>completedFuture(failure)
+        return keyspace.barrier()
+                .thenCompose(failure -> failure.isPresent()
+                        ? CompletableFuture.<CommandOutcome>completedFuture(failure.get())
                         : check(id))
                 .thenCompose(outcome ->
                         outcome instanceof MembershipOutcome checked && checked.verdict() == MemberVerdict.DONE

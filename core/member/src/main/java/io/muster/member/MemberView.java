@@ -7,7 +7,6 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
-import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.ClusterRecord;
@@ -29,9 +28,6 @@ import java.util.function.Supplier;
 
 /// A running member as the APIs ask about it. Every method may be called from any thread and none blocks.
 public interface MemberView {
-    /// A read that only waits for the leader's commit index.
-    Read BARRIER = new Read(Key.of("/_muster/barrier"), false, false, Read.Consistency.LINEARIZABLE);
-
     /// The [#engineStall] from which a member needs a restart.
     Duration STALL_MAX = Duration.ofSeconds(30);
 

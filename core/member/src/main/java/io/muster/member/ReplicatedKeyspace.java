@@ -255,7 +255,7 @@ final class ReplicatedKeyspace implements Keyspace {
 
     private Outcome read(Read read) {
         int before = departures.get();
-        Outcome outcome = read.equals(MemberView.BARRIER) ? store.look(read.key()) : store.get(read, clock.now());
+        Outcome outcome = read.equals(Read.BARRIER) ? store.look(read.key()) : store.get(read, clock.now());
         return before % 2 == 0 && before == departures.get() ? outcome : RaftFailures.CATCHING_UP;
     }
 

@@ -9,7 +9,6 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
-import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.access.Access;
@@ -151,8 +150,9 @@ final class ReplicatedV3 implements V3Log {
 
     private CompletableFuture<Result<MvccState>> barrier() {
         CompletableFuture<Result<MvccState>> current = new CompletableFuture<>();
-        var _ = setup.keyspace().get(MemberView.BARRIER).thenAccept(outcome -> {
-            if (outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL) {
+        var _ = setup.keyspace().barrier().thenAccept(outcome -> {
+            if (outcome.isPresent()) {
+                Failure failure = outcome.get();
                 boolean leaderless = failure.equals(RaftFailures.TIMED_OUT)
                         && setup.engine().status().leaderId() == 0;
                 current.complete((leaderless ? V3Error.NO_LEADER : V3Failures.of(failure)).result());

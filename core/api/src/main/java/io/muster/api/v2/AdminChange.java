@@ -34,10 +34,9 @@ record AdminChange(MemberView member, Exchange exchange) {
             return v3.linearize();
         }
         return member.keyspace()
-                .get(MemberView.BARRIER)
-                .thenCompose(outcome -> outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL
-                        ? CompletableFuture.completedFuture(false)
-                        : v3.linearize());
+                .barrier()
+                .thenCompose(
+                        failure -> failure.isPresent() ? CompletableFuture.completedFuture(false) : v3.linearize());
     }
 
     /// Responds to a change that has failed.

@@ -7,6 +7,7 @@ import io.muster.http.server.Exchange;
 import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.PlainText;
 import io.muster.member.MemberView;
+import io.muster.member.queue.RaftFailures;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -27,10 +28,10 @@ record CatchUpGate(MemberView member, V3Roots v3, Authenticator authenticator, K
             return;
         }
         var _ = member.keyspace()
-                .get(MemberView.BARRIER)
-                .thenAccept(outcome -> ClientConnector.runWhereServed(exchange.request(), () -> {
+                .barrier()
+                .thenAccept(failure -> ClientConnector.runWhereServed(exchange.request(), () -> {
                     if (member.isPartial()) {
-                        keys.respond(outcome, exchange);
+                        keys.respond(failure.orElse(RaftFailures.CATCHING_UP), exchange);
                     } else {
                         identifyWithV3(exchange);
                     }

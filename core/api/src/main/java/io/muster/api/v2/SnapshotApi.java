@@ -5,11 +5,7 @@ import io.muster.api.keys.LargeResponse;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
-import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.Key;
-import io.muster.keyspace.Outcome;
-import io.muster.keyspace.Read;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
@@ -17,6 +13,7 @@ import io.muster.member.MemberView;
 import io.muster.member.bolt.BoltExport;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.storage.SnapshotContent;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
@@ -26,9 +23,6 @@ import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 /// request. With access control, only root may read it. With `?v3=false`, it omits the v3 store.
 final class SnapshotApi {
     static final String PATH = "/v2/snapshot";
-
-    /// A read whose only purpose is the index that a majority confirms.
-    private static final Read BARRIER = new Read(Key.ROOT, false, false, Read.Consistency.LINEARIZABLE);
 
     private final MemberView member;
     private final String origin;
@@ -46,9 +40,10 @@ final class SnapshotApi {
         // encoding takes time and the client may read slowly, so neither the engine's thread nor one of the
         // pool waits
         context.future(() -> member.keyspace()
-                .get(BARRIER)
-                .thenCompose(barrier ->
-                        new V3Roots(member).linearize().thenApply(current -> current ? barrier : V3Roots.NO_QUORUM))
+                .barrier()
+                .thenCompose(failure -> new V3Roots(member)
+                        .linearize()
+                        .thenApply(current -> current ? failure : Optional.of(V3Roots.NO_QUORUM)))
                 .thenCompose(this::state)
                 .thenAcceptAsync(
                         state -> {
@@ -65,10 +60,8 @@ final class SnapshotApi {
                 }));
     }
 
-    private CompletableFuture<SnapshotContent> state(Outcome barrier) {
-        return barrier instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL
-                ? CompletableFuture.failedFuture(new NotAgreed(failure))
-                : member.state();
+    private CompletableFuture<SnapshotContent> state(Optional<Failure> failure) {
+        return failure.isPresent() ? CompletableFuture.failedFuture(new NotAgreed(failure.get())) : member.state();
     }
 
     private void send(SnapshotContent state, Context context) {

@@ -1,7 +1,5 @@
 package io.muster.member.doctor;
 
-import io.muster.keyspace.ErrorCode;
-import io.muster.keyspace.Failure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.MemberView;
@@ -50,9 +48,8 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
         CompletableFuture<Boolean> quorum = member.status().leaderId() == 0
                 ? CompletableFuture.completedFuture(false)
                 : member.keyspace()
-                        .get(MemberView.BARRIER)
-                        .thenApply(outcome ->
-                                !(outcome instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL))
+                        .barrier()
+                        .thenApply(Optional::isEmpty)
                         .completeOnTimeout(false, QUORUM_WAIT_SECONDS, TimeUnit.SECONDS);
         List<CompletableFuture<Observed>> asked = member.members().stream()
                 .sorted(Comparator.comparing(MemberInfo::name))

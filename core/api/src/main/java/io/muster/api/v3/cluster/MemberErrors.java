@@ -1,12 +1,11 @@
 package io.muster.api.v3.cluster;
 
 import io.muster.keyspace.CommandOutcome;
-import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.MembershipOutcome;
-import io.muster.keyspace.Outcome;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// Translates the outcomes of membership requests into etcd's v3 errors.
@@ -30,10 +29,8 @@ final class MemberErrors {
     }
 
     /// The barrier's key does not exist, so only a failure of the Raft group counts.
-    static <T> Result<T> ofBarrier(Outcome read, Supplier<T> success) {
-        return read instanceof Failure failure && failure.code() == ErrorCode.RAFT_INTERNAL
-                ? error(failure).result()
-                : Result.of(success.get());
+    static <T> Result<T> ofBarrier(Optional<Failure> failure, Supplier<T> success) {
+        return failure.isPresent() ? error(failure.get()).result() : Result.of(success.get());
     }
 
     // The causes already have etcd's texts.

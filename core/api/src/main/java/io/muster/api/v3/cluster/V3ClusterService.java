@@ -22,7 +22,6 @@ import io.muster.grpc.v3.MemberUpdateRequest;
 import io.muster.grpc.v3.MemberUpdateResponse;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.member.MemberView;
 import io.muster.member.cluster.MemberIds;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -84,8 +83,8 @@ public final class V3ClusterService implements V3Service {
                 request.getLinearizable() || context.member().isPartial()
                         ? context.member()
                                 .keyspace()
-                                .get(MemberView.BARRIER)
-                                .thenApply(read -> MemberErrors.ofBarrier(read, this::members))
+                                .barrier()
+                                .thenApply(failure -> MemberErrors.ofBarrier(failure, this::members))
                         : completedFuture(Result.of(members()));
         return listed.thenApply(result -> result.map(members -> MemberListResponse.newBuilder()
                 .setHeader(context.header(0))
