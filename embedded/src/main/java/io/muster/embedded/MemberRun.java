@@ -5,7 +5,7 @@ import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.Machine;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.mvcc.api.Result;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -46,7 +46,7 @@ final class MemberRun {
         return threads.fault().map(line -> new MusterException(name + ": " + line));
     }
 
-    MemberView view() {
+    MemberStores view() {
         return server.view();
     }
 

@@ -2,7 +2,7 @@ package io.muster.embedded;
 
 import io.muster.consensus.MemberRole;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -122,7 +122,7 @@ public final class MusterMember {
         return run.isCaughtUp();
     }
 
-    MemberView view() {
+    MemberStores view() {
         return run.view();
     }
 

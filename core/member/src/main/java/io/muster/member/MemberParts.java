@@ -210,7 +210,7 @@ final class MemberParts {
                         () -> LOG.info("applying the log, up to entry {} so far", applied));
     }
 
-    /// See [MemberView#change(MemberChange)].
+    /// See [MemberAdministration#change(MemberChange)].
     CompletableFuture<CommandOutcome> change(MemberChange change) {
         return clients.onceCaughtUp(() -> propose(change), failure -> failure);
     }

@@ -136,7 +136,7 @@ final class ReplicatedState implements Replica {
         return digests;
     }
 
-    /// See [MemberView#state]. May be called from any thread.
+    /// See [MemberStores#state]. May be called from any thread.
     CompletableFuture<SnapshotContent> askForState() {
         var state = new CompletableFuture<SnapshotContent>();
         askedForState.add(state);

@@ -39,7 +39,7 @@ final class V3Replica {
     /// @param raise tries to raise the cluster version, on the engine's thread
     /// @param now the time by the v3 store's clock
     /// @param digests gets those of the v3 store
-    /// @param inUse see [MemberView#v3InUse]
+    /// @param inUse see [MemberStores#v3InUse]
     record Setup(
             Machine machine,
             Storage storage,

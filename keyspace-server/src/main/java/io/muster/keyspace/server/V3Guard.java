@@ -5,7 +5,7 @@ import io.muster.api.v3.call.V3Policy;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.store.Survey;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.v3.V3Log;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.storage.UnusableDataDir;
@@ -39,7 +39,7 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
     /// The conditions under which a running member serves the v3 API.
     ///
     /// @param origin the saved [EtcdOrigin]; empty if there is none
-    static V3Policy policy(ServerConfig config, String origin, MemberView member) {
+    static V3Policy policy(ServerConfig config, String origin, MemberStores member) {
         boolean servesV2 = config.clients().v2();
         Optional<EtcdOrigin> etcd = EtcdOrigin.parse(origin);
         if (config.v3Requested() || etcd.filter(EtcdOrigin::complete).isPresent()) {
@@ -56,7 +56,7 @@ record V3Guard(ServerConfig config, Consumer<String> warnings) implements Consum
     }
 
     // Before v3, --enable-v2=false kept clients from the data and the membership of an unprotected cluster.
-    private static Optional<String> closedPort(MemberView member) {
+    private static Optional<String> closedPort(MemberStores member) {
         boolean wasClosed = !member.v3InUse().isDone() && !member.access().enabled() && hasKeys(member.survey());
         return wasClosed
                 ? Optional.of(

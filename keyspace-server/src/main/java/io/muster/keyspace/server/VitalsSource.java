@@ -7,7 +7,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.Member;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.peer.Vitals;
 import io.muster.mvcc.MvccState;
 import java.io.File;
@@ -24,7 +24,7 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
 
     /// Not loaded without v3 data.
     private static final class V3FactsReader {
-        static V3Facts read(MemberView member) {
+        static V3Facts read(MemberStores member) {
             MvccState state = member.v3().state();
             return new V3Facts(
                     state.logicalBytes(),

@@ -16,7 +16,7 @@ import io.muster.http.server.PortUsage;
 import io.muster.http.server.RequestTarget;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeySubscription;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +39,7 @@ public final class Console implements AutoCloseable {
     private final Doorkeeper doorkeeper;
     private final Cors cors;
     private final boolean v3;
-    private final MemberView member;
+    private final MemberStores member;
     private final Assets assets = new Assets();
     private final Overview overview;
     private final KeyPages keys;
@@ -52,7 +52,7 @@ public final class Console implements AutoCloseable {
 
     /// @param cors the other pages that may send forms
     /// @param v3 whether the member has pages for v3 keys
-    public Console(MemberView member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, boolean v3) {
+    public Console(MemberStores member, Doorkeeper doorkeeper, PortUsage usage, Cors cors, boolean v3) {
         this.member = member;
         this.cors = cors;
         this.v3 = v3;

@@ -4,13 +4,13 @@ import io.muster.http.page.Assets;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.store.Survey;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The pages of keys, as their visitors may see them.
-record KeyPages(MemberView member, Assets assets, boolean v3) {
+record KeyPages(MemberStores member, Assets assets, boolean v3) {
     ConsolePage page(Key key, PageFields query, Visitor visitor) {
         return page(key, query, visitor, null);
     }

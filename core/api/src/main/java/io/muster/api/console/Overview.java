@@ -1,6 +1,6 @@
 package io.muster.api.console;
 
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.doctor.Examination;
 import io.muster.member.doctor.Examiner;
 import java.util.List;
@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The cluster's part of the members page.
 final class Overview {
-    private final MemberView member;
+    private final MemberStores member;
     private final Examiner examiner;
     private volatile @Nullable ClusterPart last;
 
-    Overview(MemberView member) {
+    Overview(MemberStores member) {
         this.member = member;
         this.examiner = new Examiner(member);
     }

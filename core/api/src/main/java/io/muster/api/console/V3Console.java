@@ -17,7 +17,7 @@ import io.muster.http.server.PlainText;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.RequestTarget;
 import io.muster.http.server.RouteHandler;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.mvcc.api.Result;
 import java.time.Duration;
 import java.util.Map;
@@ -53,7 +53,7 @@ public final class V3Console implements RouteHandler {
 
     /// @param cors the other pages that may send forms
     /// @param v2 whether the member has pages for v2 keys
-    public V3Console(MemberView member, V3Port port, PortUsage usage, Cors cors, boolean v2) {
+    public V3Console(MemberStores member, V3Port port, PortUsage usage, Cors cors, boolean v2) {
         this.port = port;
         this.cors = cors;
         this.v2 = v2;

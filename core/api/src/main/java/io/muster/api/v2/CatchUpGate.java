@@ -6,14 +6,15 @@ import io.muster.http.server.ClientConnector;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.PlainText;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.queue.RaftFailures;
 import java.util.EnumSet;
 import java.util.Set;
 
 /// Delays the identification of callers while a new member receives the state. Until then it has no users, so it
 /// would admit everybody.
-record CatchUpGate(MemberView member, V3Roots v3, Authenticator authenticator, KeysHandler keys) implements Gatekeeper {
+record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator, KeysHandler keys)
+        implements Gatekeeper {
     @Override
     public Set<Audience> audiences() {
         Set<Audience> audiences = EnumSet.copyOf(authenticator.audiences());

@@ -3,17 +3,17 @@ package io.muster.api.v2;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.wire.Diagnosis;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.doctor.Examination;
 import io.muster.member.doctor.Examiner;
 import java.util.concurrent.CompletableFuture;
 
 /// The route of `etcdctl doctor`. Like `/metrics`, it needs no user, and shows no keys.
 final class DoctorApi {
-    private final MemberView member;
+    private final MemberStores member;
     private final Examiner examiner;
 
-    DoctorApi(MemberView member) {
+    DoctorApi(MemberStores member) {
         this.member = member;
         this.examiner = new Examiner(member);
     }

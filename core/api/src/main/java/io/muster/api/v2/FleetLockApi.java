@@ -14,7 +14,7 @@ import io.muster.keyspace.reboot.Quorum;
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.JsonWriter;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -45,7 +45,7 @@ final class FleetLockApi {
             + " (http://USER:PASSWORD@HOST:2379/), or admit all clients with: etcdctl role grant guest --path '"
             + RebootLock.ALL + "/*' --write";
 
-    private final MemberView member;
+    private final MemberStores member;
     private final Authenticator authenticator;
     private final MemberHosts hosts = new MemberHosts(InetAddress::getAllByName);
     private final AtomicInteger groupsBeingCreated = new AtomicInteger();
@@ -55,7 +55,7 @@ final class FleetLockApi {
         void serve(Context context, RebootLock lock, FleetLockClient client);
     }
 
-    FleetLockApi(MemberView member, Authenticator authenticator) {
+    FleetLockApi(MemberStores member, Authenticator authenticator) {
         this.member = member;
         this.authenticator = authenticator;
     }

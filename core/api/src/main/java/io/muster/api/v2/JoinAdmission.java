@@ -8,7 +8,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.cluster.JoinProtocol.Admitted;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 /// has caught up.
 ///
 /// @param changes proposes a change on behalf of the caller
-record JoinAdmission(MemberView member, Function<MemberChange, CommandOutcome> changes) {
+record JoinAdmission(MemberStores member, Function<MemberChange, CommandOutcome> changes) {
     /// A refusal, with its HTTP status.
     static final class NotAdmitted extends Exception {
         private static final long serialVersionUID = 1;

@@ -6,7 +6,7 @@ import io.muster.common.admission.Audience;
 import io.muster.host.process.ProcessMeters;
 import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -15,12 +15,13 @@ import java.util.Map;
 final class MonitoringApi {
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    private final MemberView member;
+    private final MemberStores member;
     private final Authenticator authenticator;
     private final PrometheusMeterRegistry meters;
     private final RebootLockMeters locks;
 
-    MonitoringApi(MemberView member, Authenticator authenticator, InstantSource clock, PrometheusMeterRegistry meters) {
+    MonitoringApi(
+            MemberStores member, Authenticator authenticator, InstantSource clock, PrometheusMeterRegistry meters) {
         this.member = member;
         this.authenticator = authenticator;
         this.meters = meters;

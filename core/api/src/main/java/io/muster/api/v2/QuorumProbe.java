@@ -5,7 +5,8 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStatus;
+import io.muster.member.MemberStores;
 import io.muster.member.health.Divergence;
 import io.muster.mvcc.api.Result;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /// Checks that this member makes progress and that the cluster has a quorum.
-record QuorumProbe(MemberView member) {
+record QuorumProbe(MemberStores member) {
     private static final long WAIT_MILLIS = 2_000;
 
     /// A linearizable read that needs little more than a quorum. The key is not expected to exist; any
@@ -24,7 +25,7 @@ record QuorumProbe(MemberView member) {
     /// Why this member needs a restart; empty when it does not.
     String hang() {
         Duration stall = member.engineStall();
-        return stall.compareTo(MemberView.STALL_MAX) < 0
+        return stall.compareTo(MemberStatus.STALL_MAX) < 0
                 ? ""
                 : "the Raft engine has made no progress for " + stall.toSeconds() + " s";
     }
@@ -66,7 +67,7 @@ record QuorumProbe(MemberView member) {
 
     /// The v3 store applies entries by itself, and may be stuck while v2 is not. Not loaded without v3 data.
     private static final class V3Read {
-        static CompletableFuture<Boolean> succeeds(MemberView member) {
+        static CompletableFuture<Boolean> succeeds(MemberStores member) {
             return member.v3().linearize().thenApply(result -> result instanceof Result.Ok);
         }
     }

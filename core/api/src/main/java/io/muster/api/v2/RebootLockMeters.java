@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Tags;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.reboot.LockStatus;
 import io.muster.keyspace.reboot.RebootLock;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -21,7 +21,7 @@ import java.util.function.Function;
 final class RebootLockMeters {
     private static final int GROUPS_MAX = 1_000;
 
-    private final MemberView member;
+    private final MemberStores member;
     private final InstantSource clock;
     private final MultiGauge holders;
     private final MultiGauge ages;
@@ -29,7 +29,7 @@ final class RebootLockMeters {
     /// When each holder was first seen, by group.
     private Map<String, Map<String, Instant>> seen = Map.of();
 
-    RebootLockMeters(MemberView member, InstantSource clock, MeterRegistry meters) {
+    RebootLockMeters(MemberStores member, InstantSource clock, MeterRegistry meters) {
         this.member = member;
         this.clock = clock;
         this.holders = MultiGauge.builder("muster_reboot_lock_holders")

@@ -9,7 +9,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.wire.ByteSink;
 import io.muster.keyspace.wire.SnapshotFile;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.bolt.BoltExport;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.storage.SnapshotContent;
@@ -24,10 +24,10 @@ import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 final class SnapshotApi {
     static final String PATH = "/v2/snapshot";
 
-    private final MemberView member;
+    private final MemberStores member;
     private final String origin;
 
-    SnapshotApi(MemberView member, String origin) {
+    SnapshotApi(MemberStores member, String origin) {
         this.member = member;
         this.origin = origin;
     }

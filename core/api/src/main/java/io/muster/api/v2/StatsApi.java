@@ -8,7 +8,7 @@ import io.muster.consensus.RaftStatus;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.CountsJson;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -18,12 +18,12 @@ import java.util.TreeMap;
 /// The API of a member's statistics: `/v2/stats/self`, `/v2/stats/leader` and `/v2/stats/store`. Source:
 /// `api.md` of etcd 2.3.
 final class StatsApi {
-    private final MemberView member;
+    private final MemberStores member;
     private final LeaderUptime leadership;
     private final InstantSource clock;
     private final Instant started;
 
-    StatsApi(MemberView member, LeaderUptime leadership, InstantSource clock) {
+    StatsApi(MemberStores member, LeaderUptime leadership, InstantSource clock) {
         this.member = member;
         this.leadership = leadership;
         this.clock = clock;

@@ -5,7 +5,7 @@ import io.muster.api.Dialect;
 import io.muster.common.admission.Audience;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.wire.HealthJson;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStatus;
 import io.muster.member.health.Divergence;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 
 /// The API of a member's health and version: `/health` and `/version`. Source: `admin_guide.md` of etcd 2.3.
 final class StatusApi {
-    private final MemberView member;
+    private final MemberStatus member;
     private final QuorumProbe quorum;
     private final Dialect dialect;
 
-    StatusApi(MemberView member, QuorumProbe quorum, Dialect dialect) {
+    StatusApi(MemberStatus member, QuorumProbe quorum, Dialect dialect) {
         this.member = member;
         this.quorum = quorum;
         this.dialect = dialect;

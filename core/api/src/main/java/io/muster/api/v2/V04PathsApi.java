@@ -6,16 +6,16 @@ import io.muster.common.admission.Audience;
 import io.muster.http.server.Routes;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.util.List;
 
 /// The API that only etcd 0.4 has: `/v2/leader` and `/v2/peers`, with peer addresses as text. Source: the
 /// handlers of etcd 0.4.
 final class V04PathsApi {
-    private final MemberView member;
+    private final MemberStores member;
     private final Dialect dialect;
 
-    V04PathsApi(MemberView member, Dialect dialect) {
+    V04PathsApi(MemberStores member, Dialect dialect) {
         this.member = member;
         this.dialect = dialect;
     }

@@ -6,7 +6,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.auth.AuthState;
@@ -27,10 +27,10 @@ public final class V3Roots implements Supplier<Access> {
 
     private record Cached(AuthState auth, Access access) {}
 
-    private final MemberView member;
+    private final MemberStores member;
     private volatile @Nullable Cached cached;
 
-    public V3Roots(MemberView member) {
+    public V3Roots(MemberStores member) {
         this.member = member;
     }
 

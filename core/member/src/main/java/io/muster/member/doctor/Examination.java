@@ -2,7 +2,7 @@ package io.muster.member.doctor;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Diagnosis.Problem;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
@@ -43,7 +43,7 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
     }
 
     /// Asks all members, which takes a few seconds at most.
-    static Examination of(MemberView member) {
+    static Examination of(MemberStores member) {
         long index = member.status().index();
         CompletableFuture<Boolean> quorum = member.status().leaderId() == 0
                 ? CompletableFuture.completedFuture(false)
@@ -63,7 +63,7 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
                 asked.stream().map(CompletableFuture::join).toList());
     }
 
-    private static CompletableFuture<Observed> observe(MemberView member, MemberInfo other) {
+    private static CompletableFuture<Observed> observe(MemberStores member, MemberInfo other) {
         long asked = millis();
         return other.id() == member.id() || member.isConnected(other.id())
                 ? member.figures(other)

@@ -1,6 +1,6 @@
 package io.muster.member.doctor;
 
-import io.muster.member.MemberView;
+import io.muster.member.MemberStores;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 public final class Examiner {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final MemberView member;
+    private final MemberStores member;
     private @Nullable Examination last;
     private long examinedAt;
 
-    public Examiner(MemberView member) {
+    public Examiner(MemberStores member) {
         this.member = member;
     }
 

@@ -49,7 +49,7 @@ public interface V3Log {
     MvccState state();
 
     /// The v2 users of a snapshot that is being installed; otherwise null. The v3 store has its state first, so
-    /// `MemberView.access` may then be older than the keys.
+    /// `MemberStores.access` may then be older than the keys.
     default @Nullable Access incomingAccess() {
         return null;
     }

@@ -12,7 +12,7 @@ import io.muster.api.v3.call.V3Service;
 import io.muster.grpc.v3.HealthCheckRequest;
 import io.muster.grpc.v3.HealthCheckResponse;
 import io.muster.grpc.v3.HealthCheckResponse.ServingStatus;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStatus;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class V3HealthService implements V3Service {
     private static final String SERVICE = "grpc.health.v1.Health/";
     private static final V3Error UNKNOWN_SERVICE = new V3Error(V3Error.Code.NOT_FOUND, "unknown service");
 
-    private final MemberView member;
+    private final MemberStatus member;
     private final Set<HealthWatch> watches = ConcurrentHashMap.newKeySet();
 
     public V3HealthService(V3Context context) {
@@ -64,7 +64,7 @@ public final class V3HealthService implements V3Service {
     }
 
     private ServingStatus status() {
-        return member.engineStall().compareTo(MemberView.STALL_MAX) < 0
+        return member.engineStall().compareTo(MemberStatus.STALL_MAX) < 0
                 ? ServingStatus.SERVING
                 : ServingStatus.NOT_SERVING;
     }

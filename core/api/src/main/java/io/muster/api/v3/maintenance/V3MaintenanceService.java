@@ -29,7 +29,7 @@ import io.muster.grpc.v3.SnapshotResponse;
 import io.muster.grpc.v3.StatusRequest;
 import io.muster.grpc.v3.StatusResponse;
 import io.muster.host.process.DurationHistogram;
-import io.muster.member.MemberView;
+import io.muster.member.MemberStatus;
 import io.muster.member.health.DiskReport;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
@@ -125,7 +125,7 @@ public final class V3MaintenanceService implements V3Service {
     }
 
     private StatusResponse status() {
-        MemberView member = context.member();
+        MemberStatus member = context.member();
         RaftStatus raft = member.status();
         MvccState state = context.log().state();
         long inUse = sizes.inUse();

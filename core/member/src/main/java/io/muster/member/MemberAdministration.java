@@ -1,0 +1,23 @@
+package io.muster.member;
+
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.membership.MemberChange;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/// Changes of a cluster's members, leader and v2 permissions, through a running member.
+public interface MemberAdministration extends MemberStatus {
+    /// Asks a connected voter to take over from this leader. Completes with false when that fails.
+    CompletableFuture<Boolean> handOver(long voter);
+
+    /// Changes the members. Completes once the keyspace has taken the change, and a promotion or the removal of
+    /// another member once the Raft group has followed.
+    CompletableFuture<CommandOutcome> change(MemberChange change);
+
+    /// Changes users, roles or whether access control is on.
+    CompletableFuture<CommandOutcome> change(AccessChange change);
+
+    /// Runs a request, which must not block, once this member has been up to date since its start.
+    CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request);
+}
