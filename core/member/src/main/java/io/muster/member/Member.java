@@ -53,7 +53,9 @@ public final class Member implements MemberView, AutoCloseable {
     public static Member start(MemberSettings settings, Machine machine, MeterRegistry meters) {
         Storage storage = MemberStorage.open(settings, machine, meters);
         try {
-            return new Member(new MemberParts(settings, storage, machine, meters));
+            MemberParts parts = new MemberParts(settings, storage, machine, meters);
+            parts.start(settings.peerPort(), machine, meters);
+            return new Member(parts);
         } catch (RuntimeException e) {
             MemberStorage.closeAfter(e, storage);
             throw e;
@@ -107,7 +109,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public List<MemberInfo> members() {
-        return parts.known.members();
+        return parts.members.known.members();
     }
 
     @Override
@@ -122,7 +124,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public CompletableFuture<CommandOutcome> change(MemberChange change) {
-        return parts.change(change);
+        return parts.members.change(change);
     }
 
     @Override
@@ -184,8 +186,8 @@ public final class Member implements MemberView, AutoCloseable {
     public CompletableFuture<Optional<MemberFigures>> figures(MemberInfo member) {
         return member.id() == id()
                 ? CompletableFuture.completedFuture(Optional.of(parts.ownFigures()))
-                : parts.figures.ask(
-                        new MemberInfo(member.id(), member.name(), parts.known.peerUrls(member.id()), List.of()));
+                : parts.figures.ask(new MemberInfo(
+                        member.id(), member.name(), parts.members.known.peerUrls(member.id()), List.of()));
     }
 
     @Override
@@ -243,7 +245,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     /// Completes when the group has dropped this member, which should then stop.
     public CompletableFuture<Void> gone() {
-        return parts.known.gone();
+        return parts.members.known.gone();
     }
 
     /// Runs a short task repeatedly, on the engine's thread.

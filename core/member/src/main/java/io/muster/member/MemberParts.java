@@ -9,11 +9,7 @@ import io.muster.consensus.MicroRaftEngine;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.ProcessMeters;
-import io.muster.keyspace.Command;
-import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Failure;
-import io.muster.keyspace.membership.MemberChange;
-import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.store.Store;
 import io.muster.member.cluster.Membership;
 import io.muster.member.health.DigestLog;
@@ -23,6 +19,7 @@ import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerFigures;
+import io.muster.member.peer.PeerPort;
 import io.muster.member.peer.PeerSettings;
 import io.muster.member.peer.Vitals;
 import io.muster.member.v3.V3Log;
@@ -57,19 +54,15 @@ final class MemberParts {
     private final MemberPublisher publisher;
     private final ClockSetter clockSetter;
     private final ExpiryTimer expiry;
-    final KnownMembers known;
-    private final Reconfiguration reconfiguration;
-    private final PendingGroupChanges groupChanges;
-    private final LearnerSync learners;
+    final MembershipTasks members;
     final PeerFigures figures;
     private final VersionRaiser versions;
     private final VersionGuard versionGuard;
-    private final MemberTracker tracker;
     final OwnHistory history;
     private final HistoryWatch histories;
-    private final AddressMover mover;
     volatile @Nullable Supplier<Vitals> vitals;
 
+    /// Connects the parts. Nothing runs or listens before [#start].
     MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
         this.scheduler = machine.scheduler();
         this.appends = new AppendMeter(scheduler::nanoTime);
@@ -141,40 +134,39 @@ final class MemberParts {
         this.publisher = new MemberPublisher(
                 membership.clusterId(), membership.self(), store, keyspace, engine, state::snapshotsLoaded);
         this.expiry = new ExpiryTimer(store, keyspace, clock, this::leads);
-        this.mover = new AddressMover(storage, store, keyspace, engine, this::decide);
-        this.known = new KnownMembers(
-                storage.identity(),
-                this.settings.maxClusterVersion(),
+        this.members = new MembershipTasks(new MembershipTasks.Setup(
+                settings,
+                storage,
                 store,
-                engine::group,
+                engine,
+                links,
+                keyspace,
                 clients,
-                () -> engine.status().leaderId(),
-                this::change,
                 this::ownFigures,
-                mover::pending,
-                () -> forced > 0 && engine.status().index() < forced);
-        // Members that a forced start has left behind could still commit writes until they have stopped.
-        var _ = known.gone().thenRun(links::mute);
-        this.versions = new VersionRaiser(self, engine, links, known, store, keyspace);
+                forced,
+                patience,
+                scheduler));
+        this.versions = new VersionRaiser(self, engine, links, members.known, store, keyspace);
         versionGuard.bindTo(meters);
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
-        this.tracker = new MemberTracker(store, engine, links, known, storage);
         this.figures = new PeerFigures(settings.peerPort().calling());
-        this.groupChanges = new PendingGroupChanges(engine::group, patience, scheduler);
-        this.learners = new LearnerSync(engine, links, store, keyspace, election, patience, scheduler);
-        this.reconfiguration = new Reconfiguration(
-                self, engine, store::members, known::members, links::isConnected, known::thisMemberIsGone);
+    }
+
+    /// Opens the v3 store and the peer port, applies the committed log, and starts the periodic tasks. A failure
+    /// leaves only the storage open.
+    void start(PeerPort peerPort, Machine machine, MeterRegistry meters) {
+        Duration election = settings.election();
         try {
             v3.recover();
             links.open(
                     machine.network(),
-                    new PeerSettings(membership.clusterId(), self, settings.peerPort(), known, election),
+                    new PeerSettings(membership.clusterId(), membership.self().id(), peerPort, members.known, election),
                     new HistoryGate(
                             history,
                             histories,
                             engine,
                             store,
-                            new MemberFrames(engine, keyspace, checks, space, memory, learners)::receive),
+                            new MemberFrames(engine, keyspace, checks, space, memory, members.learners)::receive),
                     meters);
         } catch (RuntimeException e) {
             v3.close();
@@ -210,40 +202,6 @@ final class MemberParts {
                         () -> LOG.info("applying the log, up to entry {} so far", applied));
     }
 
-    /// See [MemberAdministration#change(MemberChange)].
-    CompletableFuture<CommandOutcome> change(MemberChange change) {
-        return clients.onceCaughtUp(() -> propose(change), failure -> failure);
-    }
-
-    CompletableFuture<CommandOutcome> propose(MemberChange change) {
-        return switch (change) {
-            case MemberChange.Remove(long id)
-            when id == membership.self().id() -> groupChanges.ofSelf(decide(change), known.gone());
-            case MemberChange.Remove(long id) ->
-                decide(change)
-                        .thenCompose(outcome ->
-                                groupChanges.await(group -> !group.members().contains(id), outcome));
-            case MemberChange.Promote(long id) ->
-                learners.ifInSync(id, () -> decide(change))
-                        .thenCompose(outcome ->
-                                groupChanges.await(group -> group.voters().contains(id), outcome));
-            default -> decide(change);
-        };
-    }
-
-    private CompletableFuture<CommandOutcome> decide(MemberChange change) {
-        return keyspace.propose(new Command.ChangeMembers(change, known.born(), settings.strictReconfigCheck()));
-    }
-
-    boolean isLearner() {
-        long self = membership.self().id();
-        MemberInfo stored = store.members().present().get(self);
-        // A new member knows it from its peers, before it has received the log.
-        return stored != null
-                ? stored.learner()
-                : membership.members().stream().anyMatch(member -> member.id() == self && member.learner());
-    }
-
     DiskReport disk() {
         Failure refusal = space.refusal();
         refusal = refusal == null ? v3.obstacle() : refusal;
@@ -263,8 +221,7 @@ final class MemberParts {
         v3.close();
         engine.close();
         keyspace.close();
-        groupChanges.close();
-        learners.close();
+        members.close();
         figures.close();
         links.close();
         storage.close();
@@ -273,6 +230,10 @@ final class MemberParts {
     MemberFigures ownFigures() {
         Supplier<Vitals> source = vitals;
         return disk().figures(engine.status().index(), source == null ? null : source.get());
+    }
+
+    boolean isLearner() {
+        return members.isLearner();
     }
 
     private int clusterVersion() {
@@ -312,11 +273,7 @@ final class MemberParts {
         publisher.tick();
         clockSetter.tick();
         expiry.tick();
-        reconfiguration.tick();
-        groupChanges.tick();
-        learners.tick();
-        tracker.tick();
-        mover.tick();
+        members.tick();
         checks.tick();
     }
 }

@@ -26,7 +26,7 @@ public final class MemberProbe {
 
     /// Changes the members without that wait.
     public static CompletableFuture<CommandOutcome> change(Member member, MemberChange change) {
-        return member.parts().propose(change);
+        return member.parts().members.propose(change);
     }
 
     /// Reads the content of a snapshot.
