@@ -2,6 +2,7 @@ package io.muster.discovery;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
+import io.muster.common.os.HeapShare;
 import io.muster.common.tls.TlsFiles;
 import io.muster.discovery.backend.Backend;
 import io.muster.discovery.edge.AnsweredCall;
@@ -64,9 +65,6 @@ public final class DiscoveryServer implements AutoCloseable {
 
     // At once on one connection, which several members may share behind a proxy.
     private static final int GRPC_CALLS = 1_000;
-
-    // The part of the heap for open calls and their watches: more than one call for each connection.
-    private static final int GRPC_HEAP_SHARE = 5;
 
     private final Listeners listeners;
     private final Backend backend;
@@ -216,7 +214,7 @@ public final class DiscoveryServer implements AutoCloseable {
     }
 
     private static GrpcPort.Limits grpcLimits(EdgeConfig edge, PortUsage usage, Metrics metrics) {
-        long callBytes = Runtime.getRuntime().maxMemory() / GRPC_HEAP_SHARE;
+        long callBytes = HeapShare.DISCOVERY_CALLS.bytes();
         long messageBytes = edge.limits().requestBytes();
         return new GrpcPort.Limits(
                 edge.port().headerBytes(),

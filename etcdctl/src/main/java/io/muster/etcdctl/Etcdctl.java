@@ -6,6 +6,7 @@ import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Arguments.BadFlag;
 import io.muster.common.flags.Flag;
 import io.muster.common.flags.FlagScanner;
+import io.muster.common.os.HeapShare;
 import io.muster.common.os.StandardOutput;
 import io.muster.etcdctl.v3.V3Program;
 import java.io.BufferedOutputStream;
@@ -115,7 +116,7 @@ public final class Etcdctl {
         } catch (OutOfMemoryError e) {
             // Exports, imports and listings hold a whole directory.
             terminal.printError("Error: the data does not fit in a heap of "
-                    + (Runtime.getRuntime().maxMemory() >> 20)
+                    + (HeapShare.heapBytes() >> 20)
                     + " MiB: raise it with MUSTER_JAVA_OPTS=-Xmx<size>, or name a smaller directory");
             return ExitCode.BAD_ARGUMENTS.number();
         } finally {

@@ -2,14 +2,14 @@ package io.muster.consensus;
 
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesRequest;
+import io.muster.common.os.HeapShare;
 import java.util.List;
 
 /// The gate that keeps entries from the engine when there is no disk space for them. Once the engine has an
 /// entry, the member must write it or halt. To its leader, a member with a full disk therefore looks like a
 /// slow one: it is alive, but lags behind. For the engine's thread.
 public final class DiskSpaceGate {
-    // Unapplied batches are on the heap twice, and once more for each member that they are sent to.
-    private static final long UNAPPLIED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 16;
+    private static final long UNAPPLIED_BYTES_MAX = HeapShare.UNAPPLIED_ENTRIES.bytes();
 
     private final EngineNode node;
     private final UnappliedEntries unapplied;

@@ -1,5 +1,6 @@
 package io.muster.member;
 
+import io.muster.common.os.HeapShare;
 import io.muster.consensus.Operation;
 import io.muster.consensus.Replica;
 import io.muster.keyspace.Command;
@@ -160,7 +161,7 @@ final class ReplicatedState implements Replica {
     @Override
     public void makeRoom(long length) {
         // The heap need not have room for both the old and the new keyspace.
-        if (length > Runtime.getRuntime().maxMemory() / 4) {
+        if (length > HeapShare.INCOMING_SNAPSHOT.bytes()) {
             keyspace.setEmptied(true);
             store.letGo();
         }

@@ -1,5 +1,6 @@
 package io.muster.mvcc;
 
+import io.muster.common.os.HeapShare;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Mutation;
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Readers share the cache. It holds only current rows, each stamped with the number of a write after which it was
 /// current already, so a row is also valid for the state after any later write.
 final class RecentKeys implements TableReader {
-    private static final long MAX_BYTES =
-            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 32);
+    private static final long MAX_BYTES = HeapShare.RECENT_KEYS.bytes();
     private static final int USUAL_KEY_ROW_BYTES = 64;
     private static final int USUAL_VALUE_ROW_BYTES = 192;
 

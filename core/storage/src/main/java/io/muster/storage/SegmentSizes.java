@@ -1,7 +1,9 @@
 package io.muster.storage;
 
+import io.muster.common.os.HeapShare;
 /// The sizes of log segments in bytes. Each new segment is twice as large as the one before, up to the
 /// largest size. So a small keyspace needs little space.
+
 public record SegmentSizes(int first, int largest) {
     public static final SegmentSizes DEFAULT = new SegmentSizes(1 << 20, largestForHeap());
 
@@ -11,9 +13,8 @@ public record SegmentSizes(int first, int largest) {
         }
     }
 
-    // A starting member reads one segment at a time into memory.
     private static int largestForHeap() {
-        return Math.clamp(Runtime.getRuntime().maxMemory() / 16, 4 << 20, 64 << 20);
+        return Math.toIntExact(HeapShare.WAL_SEGMENT.bytes());
     }
 
     int after(long size) {

@@ -1,5 +1,6 @@
 package io.muster.discovery.edge;
 
+import io.muster.common.os.HeapShare;
 import io.muster.http.server.ClientLimits;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public record ConnectionLimits(int connections, Optional<Integer> perAddress, in
     private static final long HEAP_BYTES_A_CONNECTION = 64 << 10;
 
     private static final int CONNECTIONS =
-            (int) Math.min(CONNECTIONS_MAX, Runtime.getRuntime().maxMemory() / HEAP_BYTES_A_CONNECTION);
+            (int) Math.min(CONNECTIONS_MAX, HeapShare.DISCOVERY_CONNECTIONS.bytes() / HEAP_BYTES_A_CONNECTION);
 
     public static final ConnectionLimits DEFAULT =
             new ConnectionLimits(CONNECTIONS, Optional.empty(), 16 << 10, Duration.ofSeconds(30));

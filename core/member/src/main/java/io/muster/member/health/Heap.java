@@ -1,5 +1,6 @@
 package io.muster.member.health;
 
+import io.muster.common.os.HeapShare;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -51,7 +52,7 @@ public interface Heap {
         @Override
         public long mostBytes() {
             long most = pool.map(old -> old.getUsage().getMax()).orElse(0L);
-            return most > 0 ? most : Runtime.getRuntime().maxMemory();
+            return most > 0 ? most : HeapShare.heapBytes();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.common.os.HeapShare;
 import io.muster.common.os.Reason;
 import java.io.EOFException;
 import java.io.IOException;
@@ -29,8 +30,7 @@ import org.slf4j.LoggerFactory;
 /// again.
 final class OutboundLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
-    private static final long WAITING_BYTES_MAX =
-            Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long WAITING_BYTES_MAX = HeapShare.PEER_FRAMES.bytes();
     private static final long FIRST_PAUSE_MILLIS = 20;
     private static final long LONGEST_PAUSE_MILLIS = 500;
     private static final long LOOK_MILLIS = 500;

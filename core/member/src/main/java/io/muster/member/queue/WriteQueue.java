@@ -1,5 +1,6 @@
 package io.muster.member.queue;
 
+import io.muster.common.os.HeapShare;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
@@ -31,8 +32,7 @@ public final class WriteQueue {
     private static final int UNAPPLIED_V3_BATCHES = 3;
 
     private static final int FULL_BATCHES_IN_FLIGHT = 64;
-    private static final long WAITING_BYTES_MAX =
-            Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long WAITING_BYTES_MAX = HeapShare.QUEUED_WRITES.bytes();
     private static final int COMMAND_OVERHEAD = 32;
 
     /// The sender of batches to the leader.

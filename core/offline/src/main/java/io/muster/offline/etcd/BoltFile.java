@@ -11,6 +11,7 @@ import static io.muster.member.bolt.BoltPages.VERSION;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
+import io.muster.common.os.HeapShare;
 import io.muster.member.bolt.BoltPages;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,8 +37,7 @@ public final class BoltFile implements Closeable {
     private static final int MAX_PAGE = 1 << 16;
     private static final int MAX_DEPTH = 64;
     private static final int MAX_BUCKETS = 256;
-    // A value is copied several times while its page is held.
-    private static final long MAX_READ = Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30);
+    private static final long MAX_READ = HeapShare.BBOLT_READ.bytes();
 
     private final Path file;
     private final FileChannel channel;

@@ -1,5 +1,6 @@
 package io.muster.http.server;
 
+import io.muster.common.os.HeapShare;
 import java.time.Duration;
 
 /// The limits of a client port. Requests beyond them are rejected at once, with 503 unless stated otherwise.
@@ -15,9 +16,7 @@ import java.time.Duration;
 public record ClientLimits(
         int connections, int watches, int pendingWrites, long bodyBytes, int headerBytes, Duration patience) {
     /// The largest default for the size of one body.
-    public static final int MOST_REQUEST_BYTES = 16 << 20;
-
-    private static final int LEAST_REQUEST_BYTES = 3 << 19;
+    public static final int MOST_REQUEST_BYTES = Math.toIntExact(HeapShare.REQUEST_BODY.of(Long.MAX_VALUE));
 
     /// The limits of a server without flags.
     public static final ClientLimits DEFAULT =
@@ -28,14 +27,13 @@ public record ClientLimits(
         return new ClientLimits(most, watches, pendingWrites, bodyBytes, headerBytes, patience);
     }
 
-    /// The default for the size of one body: 16 MiB, or less on a small heap, but no less than etcd 3
-    /// accepts.
+    /// The default for the size of one body.
     public static int requestBytesOfHeap() {
-        return Math.clamp(Runtime.getRuntime().maxMemory() / 32, LEAST_REQUEST_BYTES, MOST_REQUEST_BYTES);
+        return Math.toIntExact(HeapShare.REQUEST_BODY.bytes());
     }
 
-    /// The default for the size of all bodies. Each body is in memory up to five times while it is parsed.
+    /// The default for the size of all bodies.
     public static long bodyBytesOfHeap() {
-        return Runtime.getRuntime().maxMemory() / 16;
+        return HeapShare.REQUEST_BODIES.bytes();
     }
 }

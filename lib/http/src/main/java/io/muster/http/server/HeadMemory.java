@@ -2,6 +2,7 @@ package io.muster.http.server;
 
 import io.muster.common.admission.Budget;
 import io.muster.common.admission.Reservation;
+import io.muster.common.os.HeapShare;
 
 /// The memory of one connection's request heads. The parser keeps its buffers between requests, so the largest head
 /// counts until the connection closes. A head of ordinary size costs one comparison.
@@ -12,7 +13,7 @@ final class HeadMemory implements AutoCloseable {
 
     // The first connections may have larger ones, so that they work while others exhaust the budget.
     private static final int FIRST_BYTES = 16 << 10;
-    private static final long FIRST_CONNECTIONS = Runtime.getRuntime().maxMemory() / (32 * FIRST_BYTES);
+    private static final long FIRST_CONNECTIONS = HeapShare.FIRST_HEADERS.bytes() / FIRST_BYTES;
 
     // For the objects of a header or a query parameter. The budget allows for five times this.
     private static final int FIELD_BYTES = 32;

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.common.admission.Body;
+import io.muster.common.os.HeapShare;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -25,10 +26,6 @@ public final class PortUsage {
     private static final Logger LOG = LoggerFactory.getLogger(PortUsage.class);
 
     private static final int FEW_CONNECTIONS = 100;
-
-    // The parts of the heap for responses and for large heads.
-    private static final int RESPONSE_SHARE = 8;
-    private static final int HEAD_SHARE = 32;
 
     private static final int SIDE_HEADER_BYTES = 16 << 10;
 
@@ -75,10 +72,10 @@ public final class PortUsage {
                 "unauthorized-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
         this.v3BodyBytes =
                 new Limit("v3-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
-        long forResponses = Runtime.getRuntime().maxMemory() / RESPONSE_SHARE;
+        long forResponses = HeapShare.RESPONSES.bytes();
         this.responseBytes = new Limit(
                 "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);
-        long forHeads = Math.max(Runtime.getRuntime().maxMemory() / HEAD_SHARE, 2L * limits.headerBytes());
+        long forHeads = Math.max(HeapShare.LARGE_HEADERS.bytes(), 2L * limits.headerBytes());
         this.headBytes = new Limit(
                 "total-header-bytes", "its limit of " + forHeads + " bytes for large headers", forHeads, meters);
         this.largeHeads = Limit.refusals("header-bytes", meters);

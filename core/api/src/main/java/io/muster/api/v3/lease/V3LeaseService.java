@@ -9,6 +9,7 @@ import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Service;
 import io.muster.common.admission.Budget;
+import io.muster.common.os.HeapShare;
 import io.muster.grpc.log.LeaseCommand;
 import io.muster.grpc.log.StoredLease;
 import io.muster.grpc.log.V3Command;
@@ -40,11 +41,11 @@ public final class V3LeaseService implements V3Service {
     private static final String NAME = "etcdserverpb.Lease/";
     private static final long MAX_TTL = 9_000_000_000L;
 
-    // A timer takes about 200 bytes, and an eighth of the heap is for timers.
-    private static final long MAX_LEASES = Runtime.getRuntime().maxMemory() / 1600;
+    // A timer takes about 200 bytes.
+    private static final long MAX_LEASES = HeapShare.LEASE_TIMERS.bytes() / 200;
 
-    // A keepalive in flight takes about 1 KiB, and 1/32 of the heap is for them.
-    private static final long MAX_KEEPALIVES = Runtime.getRuntime().maxMemory() / (32 << 10);
+    // A keepalive in flight takes about 1 KiB.
+    private static final long MAX_KEEPALIVES = HeapShare.LEASE_KEEPALIVES.bytes() / 1024;
 
     // What a response takes on the heap for each lease or key, besides the key's bytes.
     private static final int ITEM_BYTES = 64;

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Budget;
+import io.muster.common.os.HeapShare;
 import io.muster.grpc.GrpcPort;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.Limit;
@@ -23,11 +24,6 @@ public final class V3Port implements Http2Service, AutoCloseable {
 
     // The objects of Netty and gRPC for one connection.
     private static final int CONNECTION_BYTES = 8 << 10;
-
-    // The parts of the heap for connections, open calls and large responses.
-    private static final int CONNECTION_SHARE = 4;
-    private static final int CALL_SHARE = 5;
-    private static final int LARGE_RESPONSE_SHARE = 4;
 
     private final Source source;
     private final MeterRegistry meters;
@@ -51,12 +47,13 @@ public final class V3Port implements Http2Service, AutoCloseable {
         this.source = source;
         this.usage = usage;
         this.meters = meters;
-        this.connectionBytes = shareOfHeap("grpc-connection-bytes", "gRPC connections", CONNECTION_SHARE, meters);
-        this.callBytes = shareOfHeap("grpc-call-bytes", "open v3 calls", CALL_SHARE, meters);
+        this.connectionBytes =
+                shareOfHeap("grpc-connection-bytes", "gRPC connections", HeapShare.GRPC_CONNECTIONS, meters);
+        this.callBytes = shareOfHeap("grpc-call-bytes", "open v3 calls", HeapShare.V3_CALLS, meters);
         this.largeResponseBytes = shareOfHeap(
                 "large-response-bytes",
                 "large v3 responses (request fewer keys at once, or enlarge the heap)",
-                LARGE_RESPONSE_SHARE,
+                HeapShare.V3_LARGE_RESPONSES,
                 meters);
     }
 
@@ -133,8 +130,8 @@ public final class V3Port implements Http2Service, AutoCloseable {
         }
     }
 
-    private static Limit shareOfHeap(String label, String use, int share, MeterRegistry meters) {
-        long bytes = Runtime.getRuntime().maxMemory() / share;
+    private static Limit shareOfHeap(String label, String use, HeapShare share, MeterRegistry meters) {
+        long bytes = share.bytes();
         return new Limit(label, "its limit of " + bytes + " bytes for " + use, bytes, meters);
     }
 }

@@ -9,6 +9,7 @@ import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.api.v3.call.V3Service;
+import io.muster.common.os.HeapShare;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchRequest;
@@ -25,7 +26,7 @@ public final class V3WatchService implements V3Service {
     private final WatchLoop loop;
 
     public V3WatchService(V3Context context, V3Gate gate) {
-        this(context, gate, Runtime.getRuntime().maxMemory());
+        this(context, gate, HeapShare.heapBytes());
     }
 
     /// @param heapBytes what the limits follow from

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.admission.Budget;
+import io.muster.common.os.HeapShare;
 import io.muster.http.server.Limit;
 import io.muster.mvcc.api.KeyRange;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,11 +39,11 @@ final class WatchUsage {
     long queuedBytes;
 
     WatchUsage(long heapBytes, MeterRegistry meters) {
-        long most = heapBytes / 4 / WATCH_BYTES;
+        long most = HeapShare.V3_WATCHES.of(heapBytes) / WATCH_BYTES;
         member = new Limit("v3-watches", "its limit of " + most + " v3 watches", most, meters);
         perStream = most / 2;
-        maxQueuedBytes = Math.min(heapBytes / 32, 64 << 20);
-        maxRevisionBytes = Math.min(heapBytes / 8, 1 << 30);
+        maxQueuedBytes = HeapShare.V3_WATCH_RESPONSES.of(heapBytes);
+        maxRevisionBytes = HeapShare.V3_WATCH_REVISION.of(heapBytes);
         streams = gauge("watch_stream_total", "Open watch streams.", meters);
         watches = gauge("watcher_total", "Watches on all streams.", meters);
         lagging = gauge("slow_watcher_total", "Watches that are behind the store.", meters);
