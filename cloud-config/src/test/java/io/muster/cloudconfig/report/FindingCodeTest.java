@@ -10,17 +10,28 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class FindingCodeTest {
+    private static final String HEAD = """
+            # Finding codes
+
+            <!-- Generated from FindingCode by FindingCodeTest. Run it with -Dgolden.update=true to update. -->
+
+            Each finding of [`node-agent validate`](../machines/user-data.md#validate) ends with a stable code in brackets.
+            An error prevents all changes. A warning marks a problem that coreos-cloudinit accepts silently.
+
+            | Code | Meaning |
+            |---|---|
+            """;
+
     /// Scripts filter by these codes, so none of them may disappear.
     @Test
     void theCodesAreThoseOfTheDocumentation() {
-        Path page = Path.of("../docs/machines/user-data.md");
-        String head = "| code | meaning |\n|---|---|\n";
-        String text = Golden.text(page);
+        // Markdown would hide an unescaped <token> as an HTML tag.
         Golden.check(
-                page,
+                Path.of("../docs/reference/findings.md"),
                 Arrays.stream(FindingCode.values())
-                        .map(code -> "| `%s` | %s |\n".formatted(code, code.meaning()))
-                        .collect(Collectors.joining("", text.substring(0, text.indexOf(head)) + head, "")));
+                        .map(code ->
+                                "| `%s` | %s |\n".formatted(code, code.meaning().replace("<", "\\<")))
+                        .collect(Collectors.joining("", HEAD, "")));
     }
 
     @Test
