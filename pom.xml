@@ -90,6 +90,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <bucket4j.version>8.21.0</bucket4j.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <commons-io.version>2.20.0</commons-io.version>
     <dbus-java.version>5.2.2</dbus-java.version>
     <diff-utils.version>4.18</diff-utils.version>
@@ -697,6 +698,16 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.commonmark</groupId>
+        <artifactId>commonmark</artifactId>
+        <version>${commonmark.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.commonmark</groupId>
+        <artifactId>commonmark-ext-heading-anchor</artifactId>
+        <version>${commonmark.version}</version>
       </dependency>
       <dependency>
         <groupId>org.conscrypt</groupId>
