@@ -50,6 +50,20 @@ class DebugLogTest {
         }
     }
 
+    @Test
+    void raftLevelAppliesToElections() throws Exception {
+        try (Servers servers = new Servers(root)) {
+            List<String> usual = logUntilServing(servers.place("m1"), "--log-package-levels=rafthttp=WARNING");
+            List<String> quiet = logUntilServing(servers.place("m2"), "--log-package-levels=raft=WARNING");
+
+            assertTrue(usual.stream().anyMatch(line -> line.contains("became leader")), usual::toString);
+            assertFalse(usual.stream().anyMatch(line -> line.contains("INFO PeerListener")), usual::toString);
+            assertFalse(quiet.stream().anyMatch(line -> line.contains("became leader")), quiet::toString);
+            assertTrue(quiet.stream().anyMatch(line -> line.contains("INFO PeerListener")), quiet::toString);
+            assertTrue(quiet.getLast().contains(SERVING), quiet::toString);
+        }
+    }
+
     private static List<String> logUntilServing(Place place, String flag) throws IOException {
         List<String> command = TestJvm.command(KeyspaceServer.class, flag);
         command.addAll(place.flags());

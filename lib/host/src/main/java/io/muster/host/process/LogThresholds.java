@@ -19,8 +19,16 @@ final class LogThresholds {
         levels = new Levels(all == null ? AS_CONFIGURED : all.severityMin(), Map.copyOf(byPackage));
     }
 
+    /// The level of the nearest enclosing package that has one.
     static int severityMin(String packageName) {
         Levels now = levels;
-        return now.byPackage().isEmpty() ? now.all() : now.byPackage().getOrDefault(packageName, now.all());
+        int end = now.byPackage().isEmpty() ? 0 : packageName.length();
+        for (; end > 0; end = packageName.lastIndexOf('.', end - 1)) {
+            Integer level = now.byPackage().get(packageName.substring(0, end));
+            if (level != null) {
+                return level;
+            }
+        }
+        return now.all();
     }
 }

@@ -2,17 +2,19 @@ package io.muster.host.process;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The log levels of single packages, from `--log-package-levels`: `etcdserver=WARNING,raft=DEBUG`, `*` for
 /// all. The names are those of etcd's packages with the same purpose, and Muster's own. Source:
 /// `configuration.md` of etcd 2.3.
+///
+/// A name also covers the subpackages that have no name of their own.
 ///
 /// @param all the level of all other packages; null leaves it unchanged
 /// @param byPackage the levels by the names of Muster's packages
@@ -23,9 +25,9 @@ public record PackageLevels(@Nullable LogLevel all, Map<String, LogLevel> byPack
     private static final Map<String, List<String>> NAMES = new TreeMap<>(Map.ofEntries(
             Map.entry("etcdmain", List.of("keyspace.server")),
             Map.entry("etcdserver", List.of("keyspace.server")),
-            Map.entry("etcdhttp", List.of("api", "api.keys", "api.v2", "http.server")),
-            Map.entry("http", List.of("api", "api.keys", "api.v2", "http.server")),
-            Map.entry("raft", List.of("member", "member.health", "member.queue", "member.v3")),
+            Map.entry("etcdhttp", List.of("api", "http.server")),
+            Map.entry("http", List.of("api", "http.server")),
+            Map.entry("raft", List.of("consensus", "member")),
             Map.entry("rafthttp", List.of("member.peer")),
             Map.entry("peer", List.of("member.peer")),
             Map.entry("wal", List.of("storage")),
@@ -34,8 +36,8 @@ public record PackageLevels(@Nullable LogLevel all, Map<String, LogLevel> byPack
             Map.entry("discovery", List.of("keyspace.server.bootstrap", "keyspace.server.v04", "member.cluster")),
             Map.entry("bootstrap", List.of("keyspace.server.bootstrap", "keyspace.server.v04", "member.cluster")),
             Map.entry("proxy", List.of("keyspace.server.proxy")),
-            Map.entry("transport", List.of("common.tls", "http.tls")),
-            Map.entry("tls", List.of("common.tls", "http.tls"))));
+            Map.entry("transport", List.of("common.tls", "http.crypto", "http.tls")),
+            Map.entry("tls", List.of("common.tls", "http.crypto", "http.tls"))));
 
     public PackageLevels {
         byPackage = Map.copyOf(byPackage);
@@ -85,10 +87,12 @@ public record PackageLevels(@Nullable LogLevel all, Map<String, LogLevel> byPack
     /// Sets the levels of the whole process.
     public void apply() {
         if (!equals(NONE)) {
-            LogThresholds.set(
-                    all,
-                    byPackage.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                            .severityMin())));
+            // Packages without a level are listed too, so that they do not inherit their parent's.
+            Map<String, Integer> thresholds = new HashMap<>();
+            int others = all == null ? LogThresholds.AS_CONFIGURED : all.severityMin();
+            NAMES.values().forEach(packages -> packages.forEach(each -> thresholds.put(ROOT + each, others)));
+            byPackage.forEach((name, level) -> thresholds.put(name, level.severityMin()));
+            LogThresholds.set(all, thresholds);
         }
     }
 }

@@ -49,6 +49,27 @@ class PackageLevelsTest {
     }
 
     @Test
+    void levelAppliesToSubpackages() {
+        PackageLevels.read("raft=WARNING,etcdhttp=DEBUG").levels().apply();
+
+        assertFalse(logs.getLogger("io.muster.member.health.MemoryWatch").isInfoEnabled());
+        assertTrue(logs.getLogger("io.muster.api.v3.lease.LeaseExpiry").isDebugEnabled());
+        assertTrue(logs.getLogger("io.muster.membership.Other").isInfoEnabled());
+    }
+
+    @Test
+    void subpackageWithItsOwnNameDoesNotInherit() {
+        Logger peer = logs.getLogger("io.muster.member.peer.PeerLinks");
+
+        PackageLevels.read("raft=DEBUG").levels().apply();
+        assertTrue(peer.isInfoEnabled());
+        assertFalse(peer.isDebugEnabled());
+
+        PackageLevels.read("raft=DEBUG,*=ERROR").levels().apply();
+        assertFalse(peer.isWarnEnabled());
+    }
+
+    @Test
     void whatMakesNoSenseIsToldAndChangesNothing() {
         PackageLevels.Reading reading = PackageLevels.read("raft=DEBUG,http=loud");
 
