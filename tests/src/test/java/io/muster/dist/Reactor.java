@@ -43,11 +43,11 @@ final class Reactor {
                         + "[not(*[local-name()='scope']='test')]/*[local-name()='artifactId']");
     }
 
-    static JavaClasses mainClasses() {
+    static JavaClasses mainClasses(String rootPackage) {
         return new ClassFileImporter()
                 .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("-tests.jar"))
                 .withImportOption(location -> !location.contains("/io/muster/shaded/"))
-                .importPackages("io.muster");
+                .importPackages(rootPackage);
     }
 
     /// The module that a class was built in.

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// MicroRaft's node, with access to the internal parts that we need.
 ///
-/// Only this class reaches behind MicroRaft's public interfaces. A fork of that engine, or another engine,
-/// has to offer these methods. For the engine's thread, unless stated otherwise.
+/// Besides this class, only [EngineStateMachine] uses an internal type. `MicroRaftInternalsTest` freezes both uses.
+/// A fork of MicroRaft has to offer these methods. For the engine's thread, unless stated otherwise.
 final class EngineNode {
     private final RaftNodeImpl node;
 

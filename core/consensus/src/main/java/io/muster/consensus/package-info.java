@@ -1,6 +1,6 @@
 /// The interface to the Raft engine, and its implementation with MicroRaft.
 ///
-/// The rest of a member uses only `RaftEngine`. Everything that names MicroRaft is in this package.
+/// A member constructs `MicroRaftEngine` and then uses only `RaftEngine`. No other package imports MicroRaft.
 @NullMarked
 package io.muster.consensus;
 
