@@ -7,6 +7,7 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -22,6 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Checks the compiled classes and the POMs against the diagram and the rules in `docs/develop/architecture.md`.
 class ArchitectureTest {
@@ -29,7 +31,7 @@ class ArchitectureTest {
     private static final String WALL_CLOCK =
             "java\\.time\\.\\w+\\.(now|system\\w*)|java\\.lang\\.System\\.currentTimeMillis";
 
-    private static final JavaClasses CLASSES = Reactor.mainClasses();
+    private static final JavaClasses CLASSES = Reactor.mainClasses("io.muster");
     private static final Map<String, String> MODULE_OF_CLASS =
             CLASSES.stream().collect(Collectors.toMap(JavaClass::getName, Reactor::moduleOf));
     private static final ModuleDiagram DIAGRAM =
@@ -72,6 +74,35 @@ class ArchitectureTest {
                 .toArray(String[]::new);
 
         forbid(in(module), in(forbidden));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"etcdctl", "discovery-server"})
+    void programDoesNotNeedTheWholeServer(String module) {
+        assertFalse(DIAGRAM.reachable(module).contains("keyspace-server"));
+    }
+
+    @Test
+    void packageBelongsToOneModule() {
+        Map<String, Set<String>> modulesByPackage = CLASSES.stream()
+                .collect(Collectors.groupingBy(
+                        JavaClass::getPackageName, Collectors.mapping(Reactor::moduleOf, Collectors.toSet())));
+
+        assertEquals(
+                List.of(),
+                modulesByPackage.entrySet().stream()
+                        .filter(entry -> entry.getValue().size() > 1)
+                        .toList());
+    }
+
+    @Test
+    void onlyMemberPartsNamesTheEngineImplementation() {
+        forbid(not(in("consensus")).and(not(nameMatching(".*\\.MemberParts"))), nameMatching(".*\\.MicroRaftEngine"));
+    }
+
+    @Test
+    void heapSharesAreInOneTable() {
+        forbidCalls(not(nameMatching(".*\\.HeapShare")), "java\\.lang\\.Runtime\\.maxMemory");
     }
 
     @Test
