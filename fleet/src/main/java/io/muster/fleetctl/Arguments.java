@@ -1,6 +1,7 @@
 package io.muster.fleetctl;
 
 import io.muster.common.flags.Booleans;
+import io.muster.common.flags.Flag;
 import io.muster.common.flags.FlagScanner;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,7 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Options and words of a command line.
+/// Options and words of a command line. Unlike etcdctl, fleetctl accepts `yes` and `off` for a switch, and a fraction
+/// for a number.
 final class Arguments {
     private final Map<String, String> env;
     private final Map<String, String> given = new HashMap<>();
@@ -57,10 +59,10 @@ final class Arguments {
         for (Flag flag : flags) {
             if (flag.isSwitch()) {
                 // Install scripts use FLEETCTL_VERSION for the release to download.
-                if (!flag.name().equals(Options.VERSION.name())) {
+                if (!flag.name().equals(Options.VERSION.name()) && !get(flag).isEmpty()) {
                     requireBoolean(get(flag), variable(flag));
                 }
-            } else if (isGiven(flag) && flag.isNumber()) {
+            } else if (isGiven(flag) && flag.kind() == Flag.Kind.NUMBER) {
                 decimal(flag);
             }
         }
@@ -75,8 +77,8 @@ final class Arguments {
         if (value != null) {
             return value;
         }
-        String inherited = env.getOrDefault(variable(flag), flag.initial());
-        return inherited.isEmpty() && (flag.isSwitch() || flag.isNumber()) ? flag.initial() : inherited;
+        String inherited = env.getOrDefault(variable(flag), flag.defaultValue());
+        return inherited.isEmpty() && flag.kind() != Flag.Kind.TEXT ? flag.defaultValue() : inherited;
     }
 
     /// Whether the user has chosen a value.
@@ -128,19 +130,17 @@ final class Arguments {
 
     private void option(List<Flag> flags, FlagScanner scanner) throws CommandFailure {
         String arg = scanner.argument();
-        for (Flag flag : flags) {
-            if (flag.isCalled(scanner.name())) {
-                String value = scanner.value(flag.isSwitch());
-                if (value == null) {
-                    throw new CommandFailure("flag needs a value: " + arg);
-                }
-                if (flag.isSwitch()) {
-                    requireBoolean(value, "--" + flag.name());
-                }
-                given.put(flag.name(), value);
-                return;
-            }
+        Flag flag = Flag.named(flags, scanner.name());
+        if (flag == null) {
+            throw new CommandFailure("unknown flag: " + arg + "\nRun \"fleetctl help\" for the options.");
         }
-        throw new CommandFailure("unknown flag: " + arg + "\nRun \"fleetctl help\" for the options.");
+        String value = scanner.value(flag.isSwitch());
+        if (value == null) {
+            throw new CommandFailure("flag needs a value: " + arg);
+        }
+        if (flag.isSwitch()) {
+            requireBoolean(value, "--" + flag.name());
+        }
+        given.put(flag.name(), value);
     }
 }

@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.common.flags.Flag;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

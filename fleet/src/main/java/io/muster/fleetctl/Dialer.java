@@ -3,6 +3,7 @@ package io.muster.fleetctl;
 import io.muster.client.Endpoint;
 import io.muster.client.TlsOptions;
 import io.muster.client.socket.Connection;
+import io.muster.common.flags.Flag;
 import io.muster.common.net.Deadline;
 import io.muster.common.net.TcpDialer;
 import java.io.IOException;

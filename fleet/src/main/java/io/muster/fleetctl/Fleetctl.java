@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.common.flags.Flag;
 import io.muster.common.os.StandardOutput;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

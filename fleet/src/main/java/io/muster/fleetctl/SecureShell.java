@@ -1,6 +1,7 @@
 package io.muster.fleetctl;
 
 import io.muster.client.socket.Connection;
+import io.muster.common.flags.Flag;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -51,7 +51,7 @@ record Session(
             throw new CommandFailure("Unable to initialize client: --driver=" + driver + " is none: use API or etcd");
         }
         String endpoints = line.get(Options.ENDPOINT);
-        if (keyspace && endpoints.equals(Options.ENDPOINT.initial())) {
+        if (keyspace && endpoints.equals(Options.ENDPOINT.defaultValue())) {
             endpoints = FleetKeyspace.ENDPOINTS;
         }
         double seconds = line.decimal(Options.REQUEST_TIMEOUT);

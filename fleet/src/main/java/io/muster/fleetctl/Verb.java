@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.common.flags.Flag;
 import java.io.IOException;
 import java.util.List;
 

@@ -7,6 +7,7 @@ import static io.muster.fleetctl.Options.NO_LEGEND;
 import static io.muster.fleetctl.Options.REPLACE;
 import static io.muster.fleetctl.Options.SSH_PORT;
 
+import io.muster.common.flags.Flag;
 import java.util.List;
 import java.util.Set;
 
@@ -177,14 +178,20 @@ final class VerbTable {
                 verb.about() + ".\n\nUsage:\n  fleetctl " + verb.name() + " [OPTION...] " + verb.words() + "\n");
         if (!verb.flags().isEmpty()) {
             text.append("\nOptions:\n");
-            verb.flags().forEach(flag -> text.append(flag.help()));
+            verb.flags().forEach(flag -> text.append(help(flag)));
         }
         return text.append(globalOptions()).toString();
     }
 
+    private static String help(Flag flag) {
+        String names = (flag.names().size() > 1 ? "-" + flag.names().getLast() + ", " : "") + "--" + flag.name();
+        String shown = flag.isSwitch() || flag.defaultValue().isEmpty() ? "" : " (default " + flag.defaultValue() + ")";
+        return String.format("  %-30s %s%s%n", flag.isSwitch() ? names : names + "=VALUE", flag.summary(), shown);
+    }
+
     private static String globalOptions() {
         StringBuilder text = new StringBuilder("\nGlobal options (environment: FLEETCTL_<OPTION>):\n");
-        Options.GLOBAL.forEach(flag -> text.append(flag.help()));
+        Options.GLOBAL.forEach(flag -> text.append(help(flag)));
         return text.toString();
     }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.muster.common.flags.Flag;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +72,7 @@ class StrictParsingTest {
             assertInert(1, verb.words().equals("UNIT") ? "One unit file" : "\"surplus\"", line + " surplus");
         }
         Stream.concat(verb.flags().stream(), Options.GLOBAL.stream())
-                .filter(flag -> flag.isSwitch() || flag.isNumber())
+                .filter(flag -> flag.kind() != Flag.Kind.TEXT)
                 .forEach(flag -> assertValueIsChecked(flag, line));
     }
 
@@ -91,6 +92,19 @@ class StrictParsingTest {
         assertInert(1, "\"surplus\"", "help start surplus");
         assertInert(0, "Usage:", "version --help");
         assertInert(0, "Usage:", "help -h");
+    }
+
+    @Test
+    void helpShowsLettersAndDefaults() {
+        assertInert(
+                0, "  -n, --lines=VALUE              number of recent lines to print (default 10)\n", "help journal");
+        assertInert(0, "  -f, --follow                   keep printing new entries\n", "help journal");
+    }
+
+    @Test
+    void timeoutMayBeAFraction() {
+        run("list-machines --request-timeout 59.5");
+        assertNotEquals(0, requests.get());
     }
 
     @Test

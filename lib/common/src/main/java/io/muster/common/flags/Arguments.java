@@ -106,7 +106,7 @@ public final class Arguments {
                 words.add(word);
                 continue;
             }
-            Flag flag = named(flags, scanner.name());
+            Flag flag = Flag.named(flags, scanner.name());
             // As with getopt, a number may follow its letter directly: -w5.
             Flag attached = flag == null && keepUnknown ? withAttachedNumber(flags, word) : null;
             if (attached != null) {
@@ -123,7 +123,7 @@ public final class Arguments {
             if (flag == null) {
                 throw BadFlag.unknown(word);
             }
-            String value = scanner.value(flag.kind() == Flag.Kind.SWITCH);
+            String value = scanner.value(flag.isSwitch());
             if (value == null) {
                 throw new BadFlag(word, "option " + word + " needs a value");
             }
@@ -135,17 +135,8 @@ public final class Arguments {
         return this;
     }
 
-    private static @Nullable Flag named(List<Flag> flags, String name) {
-        for (Flag flag : flags) {
-            if (flag.names().contains(name)) {
-                return flag;
-            }
-        }
-        return null;
-    }
-
     private static @Nullable Flag withAttachedNumber(List<Flag> flags, String word) {
-        Flag flag = word.matches("-[a-zA-Z][0-9.].*") ? named(flags, word.substring(1, 2)) : null;
+        Flag flag = word.matches("-[a-zA-Z][0-9.].*") ? Flag.named(flags, word.substring(1, 2)) : null;
         return flag != null && (flag.kind() == Flag.Kind.NUMBER || flag.kind() == Flag.Kind.SECONDS) ? flag : null;
     }
 

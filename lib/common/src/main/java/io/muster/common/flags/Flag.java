@@ -2,6 +2,7 @@ package io.muster.common.flags;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// An option of the command line or of one of its commands.
 ///
@@ -49,6 +50,16 @@ public record Flag(List<String> names, Kind kind, String defaultValue, String su
         return new Flag(List.of(name), Kind.DURATION, defaultValue, summary);
     }
 
+    /// The flag with this long or one-letter name.
+    public static @Nullable Flag named(List<Flag> flags, String name) {
+        for (Flag flag : flags) {
+            if (flag.names().contains(name)) {
+                return flag;
+            }
+        }
+        return null;
+    }
+
     /// The same flag with a second, one-letter name.
     public Flag withLetter(String letter) {
         return new Flag(List.of(name(), letter), kind, defaultValue, summary);
@@ -63,6 +74,10 @@ public record Flag(List<String> names, Kind kind, String defaultValue, String su
         return names.getFirst();
     }
 
+    public boolean isSwitch() {
+        return kind == Kind.SWITCH;
+    }
+
     /// The part of a help text about these flags, a line each.
     public static String table(List<Flag> flags) {
         StringBuilder text = new StringBuilder();
@@ -71,9 +86,7 @@ public record Flag(List<String> names, Kind kind, String defaultValue, String su
             for (String name : flag.names()) {
                 names.add((name.length() > 1 ? "--" : "-") + name);
             }
-            String value = flag.kind() == Flag.Kind.SWITCH
-                    ? ""
-                    : " " + (flag.defaultValue().isEmpty() ? "..." : flag.defaultValue());
+            String value = flag.isSwitch() ? "" : " " + (flag.defaultValue().isEmpty() ? "..." : flag.defaultValue());
             text.append("   ")
                     .append(String.format("%-24s  ", String.join(", ", names) + value))
                     .append(flag.summary())
