@@ -7,58 +7,36 @@ import io.muster.grpc.v3.LeaseKeepAliveResponse;
 import io.muster.grpc.v3.LeaseRevokeRequest;
 import io.muster.grpc.v3.LeaseRevokeResponse;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 
-/// A lease that a thread renews until it is closed. Its age counts from before each request, so this process learns
-/// of its end before the members do.
-final class LeaseSession implements Tenure, AutoCloseable {
+/// A lease that a thread renews until it is closed.
+final class LeaseSession extends Tenure implements AutoCloseable {
     private final V3Client client;
     private final long id;
-    private final Duration ttl;
-    private final CompletableFuture<String> removed = new CompletableFuture<>();
-    private final Thread renewal;
-    private volatile long renewedAt;
 
-    LeaseSession(V3Client client, long seconds) throws CallFailure, InterruptedException {
-        var lease = client.call(LeaseGrantRequest.newBuilder().setTTL(seconds).build(), LeaseGrantResponse.class);
+    private LeaseSession(V3Client client, long id, Duration ttl, long since) {
+        super("its lease", ttl, ttl.multipliedBy(5).dividedBy(6), since);
         this.client = client;
-        this.id = lease.getID();
+        this.id = id;
+        startRenewing();
+    }
+
+    static LeaseSession grant(V3Client client, long seconds) throws CallFailure, InterruptedException {
+        var lease = client.call(LeaseGrantRequest.newBuilder().setTTL(seconds).build(), LeaseGrantResponse.class);
         // Waiting times must fit in nanoseconds.
-        this.ttl = Duration.ofSeconds(Math.min(lease.getTTL(), Integer.MAX_VALUE));
+        Duration ttl = Duration.ofSeconds(Math.min(lease.getTTL(), Integer.MAX_VALUE));
         // The grant's time includes connecting, so the first renewal is due at once.
-        this.renewedAt = System.nanoTime() - ttl.dividedBy(4).toNanos();
-        this.renewal = Thread.ofPlatform().daemon().name("renewal").start(this::renew);
+        long since = System.nanoTime() - ttl.dividedBy(4).toNanos();
+        return new LeaseSession(client, lease.getID(), ttl, since);
     }
 
     long id() {
         return id;
     }
 
-    @Override
-    public CompletableFuture<String> removed() {
-        return removed;
-    }
-
-    @Override
-    public String loss() {
-        return removed.getNow(
-                untilDoubt().isPositive() ? "" : "no member has renewed its lease for " + age().toSeconds() + " s");
-    }
-
-    @Override
-    public Duration untilDoubt() {
-        return ttl.multipliedBy(5).dividedBy(6).minus(age());
-    }
-
-    @Override
-    public Duration untilEnd() {
-        return ttl.minus(age());
-    }
-
     /// Revokes the lease, and so deletes its keys. If that fails, it expires.
     @Override
     public void close() {
-        renewal.interrupt();
+        stopRenewing();
         try {
             if (loss().isEmpty()) {
                 client.call(LeaseRevokeRequest.newBuilder().setID(id).build(), LeaseRevokeResponse.class);
@@ -70,30 +48,19 @@ final class LeaseSession implements Tenure, AutoCloseable {
         }
     }
 
-    private Duration age() {
-        return Duration.ofNanos(System.nanoTime() - renewedAt);
-    }
-
-    private void renew() {
+    @Override
+    protected void renew(Duration ttl) throws InterruptedException {
         var request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
+        long sent = System.nanoTime();
         try {
-            while (true) {
-                Thread.sleep(ttl.dividedBy(4).minus(age()));
-                long sent = System.nanoTime();
-                try {
-                    if (client.call(request, LeaseKeepAliveResponse.class, ttl.dividedBy(4))
-                                    .getTTL()
-                            <= 0) {
-                        removed.complete("its lease has expired or was revoked");
-                        return;
-                    }
-                    renewedAt = sent;
-                } catch (CallFailure e) {
-                    Thread.sleep(V3Members.PAUSE);
-                }
+            var lease = client.call(request, LeaseKeepAliveResponse.class, ttl.dividedBy(4));
+            if (lease.getTTL() > 0) {
+                renewed(sent);
+            } else {
+                removed().complete("its lease has expired or was revoked");
             }
-        } catch (InterruptedException e) {
-            // closed
+        } catch (CallFailure e) {
+            Thread.sleep(V3Members.PAUSE);
         }
     }
 }

@@ -32,7 +32,7 @@ final class LockCommands {
         long ttl = run.line().number(StandardCommands.TTL);
         V3Client client = run.client();
         run.host().catchSignals();
-        try (LeaseSession session = new LeaseSession(client, ttl > 0 ? ttl : DEFAULT_TTL)) {
+        try (LeaseSession session = LeaseSession.grant(client, ttl > 0 ? ttl : DEFAULT_TTL)) {
             RangeResponse own = acquire(run, session, ByteString.EMPTY);
             if (program.isEmpty()) {
                 return hold(run, session, own, "session expired");
@@ -61,7 +61,7 @@ final class LockCommands {
         if (listen) {
             return observe(run);
         }
-        try (LeaseSession session = new LeaseSession(client, DEFAULT_TTL)) {
+        try (LeaseSession session = LeaseSession.grant(client, DEFAULT_TTL)) {
             return hold(run, session, acquire(run, session, run.bytes(1)), "elect: session expired");
         } catch (InterruptedException e) {
             throw Invocation.failure(ExitCode.BAD_ARGUMENTS, "context canceled");
