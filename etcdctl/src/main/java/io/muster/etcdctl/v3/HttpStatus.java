@@ -144,7 +144,7 @@ record HttpStatus(Cluster cluster, Duration timeout) {
                     String reason = refusal == null ? "" : refusal.text().strip();
                     throw Invocation.failure(ExitCode.BAD_ARGUMENTS, reason.isEmpty() ? e.lastError() : reason);
                 }
-                Thread.sleep(V3Members.PAUSE);
+                Thread.sleep(CommandRetries.PAUSE);
             }
         }
     }

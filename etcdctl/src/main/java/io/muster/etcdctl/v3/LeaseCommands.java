@@ -153,7 +153,7 @@ final class LeaseCommands {
                         || Duration.ofNanos(System.nanoTime() - start).compareTo(ttl) > 0) {
                     throw Invocation.failure(ExitCode.NO_CONNECTION, e.text());
                 }
-                Thread.sleep(V3Members.PAUSE);
+                Thread.sleep(CommandRetries.PAUSE);
             }
         }
     }

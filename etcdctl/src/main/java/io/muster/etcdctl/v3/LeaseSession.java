@@ -60,7 +60,7 @@ final class LeaseSession extends Tenure implements AutoCloseable {
                 removed().complete("its lease has expired or was revoked");
             }
         } catch (CallFailure e) {
-            Thread.sleep(V3Members.PAUSE);
+            Thread.sleep(CommandRetries.PAUSE);
         }
     }
 }

@@ -40,7 +40,7 @@ final class Watcher implements AutoCloseable {
                 endure(e);
             }
             close();
-            Thread.sleep(V3Members.PAUSE);
+            Thread.sleep(CommandRetries.PAUSE);
         }
     }
 

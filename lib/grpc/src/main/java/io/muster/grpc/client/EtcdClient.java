@@ -1,13 +1,10 @@
 package io.muster.grpc.client;
 
 import com.google.protobuf.Message;
-import io.muster.grpc.Code;
 import io.muster.grpc.GrpcReply;
-import io.muster.grpc.Refusal;
 import io.muster.grpc.client.V3Channel.Reply;
 import io.muster.grpc.client.V3Channel.Unreachable;
 import io.muster.grpc.v3.AuthenticateRequest;
-import io.muster.grpc.v3.AuthenticateResponse;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
@@ -16,149 +13,124 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchRequest;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// A client of any etcd that speaks gRPC. May be used from any thread.
+/// A client of the v3 API, with login and failover. Calls go to one member until it fails. Thread-safe.
 ///
-/// A call goes to the member that answered last, or to the next one if that cannot be reached. A read is
-/// repeated elsewhere even when an answer breaks off; a write is not, since it may have been made. The futures
-/// do not fail: when no member answers, the reply is a refusal with [Code#UNAVAILABLE].
+/// The methods without a [RetryPolicy] try each member once, and repeat no write that was sent. Their futures do not
+/// fail: when no member responds, the reply is a refusal with the code `UNAVAILABLE`.
 public final class EtcdClient implements AutoCloseable {
-    private static final String WITHOUT_USERS = "authentication is not enabled";
-    private static final String OUTDATED = "revision of auth store is old";
-
     private final EtcdAccess access;
-    private final List<V3Channel> routes;
+    private final List<V3Channel> channels = new ArrayList<>();
     private final AtomicInteger preferred = new AtomicInteger();
-    // Null before the first login.
+    // Null before a login, and empty while authentication is disabled.
     private volatile @Nullable String token;
-
-    private record Call<A>(Message question, Class<A> answer, boolean repeatable) {}
 
     public EtcdClient(EtcdAccess access) {
         this.access = access;
-        this.routes = access.endpoints().stream()
-                .map(endpoint -> new V3Channel(access, endpoint))
-                .toList();
+        for (URI endpoint : access.endpoints()) {
+            channels.add(new V3Channel(access, endpoint));
+        }
     }
 
-    public CompletableFuture<GrpcReply<RangeResponse>> range(RangeRequest question) {
-        return begin(new Call<>(question, RangeResponse.class, true));
+    public CompletableFuture<GrpcReply<RangeResponse>> range(RangeRequest request) {
+        return new OnePass(this, access, true).call(request, RangeResponse.class);
     }
 
-    public CompletableFuture<GrpcReply<PutResponse>> put(PutRequest question) {
-        return begin(new Call<>(question, PutResponse.class, false));
+    public CompletableFuture<GrpcReply<PutResponse>> put(PutRequest request) {
+        return new OnePass(this, access, false).call(request, PutResponse.class);
     }
 
-    public CompletableFuture<GrpcReply<TxnResponse>> txn(TxnRequest question) {
-        return begin(new Call<>(question, TxnResponse.class, false));
+    public CompletableFuture<GrpcReply<TxnResponse>> txn(TxnRequest request) {
+        return new OnePass(this, access, false).call(request, TxnResponse.class);
     }
 
-    /// Begins a watch, whose first answer tells whether it was accepted.
-    public WatchCall watch(WatchCreateRequest question) throws InterruptedException {
+    /// Begins a watch, whose first response tells whether it was accepted.
+    public WatchCall watch(WatchCreateRequest create) throws InterruptedException {
+        OnePass policy = new OnePass(this, access, false);
         // No error tells a watch that its token is outdated.
-        String login = access.login() == null ? "" : logIn() instanceof GrpcReply.Answer<String> a ? a.message() : "";
-        V3Channel route = routes.get(preferred.get());
+        String login = policy.newTokenOrNone();
+        int member = preferred.get();
         WatchRequest request =
-                WatchRequest.newBuilder().setCreateRequest(question).build();
-        return new WatchCall(route.open(request, options(login)), end -> refused(route, end));
+                WatchRequest.newBuilder().setCreateRequest(create).build();
+        return new WatchCall(
+                channels.get(member).open(request, policy.sending(member, login)), end -> policy.refused(member, end));
+    }
+
+    /// Calls the method that takes this request. It is sent only on an established connection.
+    public <X extends Exception> Message call(Message request, RetryPolicy<X> policy) throws X, InterruptedException {
+        boolean logsIn = access.login() != null && !(request instanceof AuthenticateRequest);
+        boolean cached = token != null;
+        boolean mayRenew = logsIn;
+        while (true) {
+            String known = logsIn ? token : "";
+            String login = known == null ? logIn(policy) : known;
+            int member = connect(policy);
+            Reply reply = channels.get(member).call(request, policy.sending(member, login));
+            if (reply instanceof Reply.Response response) {
+                return response.message();
+            }
+            if (mayRenew && policy.renewsToken((Reply.Status) reply, cached)) {
+                mayRenew = false;
+                token = null;
+            } else {
+                policy.failed(member, (Reply.Status) reply);
+            }
+        }
+    }
+
+    /// Opens the stream that takes this request. It gets a new token, because it cannot be repeated.
+    public <X extends Exception> V3Channel.Call open(Message request, RetryPolicy<X> policy)
+            throws X, InterruptedException {
+        token = null;
+        String login = logIn(policy);
+        int member = connect(policy);
+        return channels.get(member).open(request, policy.sending(member, login));
+    }
+
+    /// Prefers the next member, unless another call has already left this one.
+    public void abandon(int member) {
+        preferred.compareAndSet(member, after(member));
     }
 
     @Override
     public void close() {
-        routes.forEach(V3Channel::close);
-    }
-
-    private <A> CompletableFuture<GrpcReply<A>> begin(Call<A> call) {
-        return CompletableFuture.supplyAsync(() -> ask(call), Thread.ofVirtual().name("etcd call")::start);
-    }
-
-    private <A> GrpcReply<A> ask(Call<A> call) {
-        if (access.login() == null) {
-            return ask(call, "");
+        for (V3Channel channel : channels) {
+            channel.close();
         }
-        String known = token;
-        if (known != null) {
-            GrpcReply<A> reply = ask(call, known);
-            if (!(reply instanceof GrpcReply.Refused<A> refused) || !isOutdated(refused.refusal())) {
-                return reply;
+    }
+
+    int after(int member) {
+        return (member + 1) % channels.size();
+    }
+
+    <X extends Exception> String logIn(RetryPolicy<X> policy) throws X, InterruptedException {
+        EtcdAccess.Login user = access.login();
+        if (user == null) {
+            return "";
+        }
+        String issued = policy.logIn(AuthenticateRequest.newBuilder()
+                .setName(user.name())
+                .setPassword(user.password())
+                .build());
+        token = issued;
+        return issued;
+    }
+
+    private <X extends Exception> int connect(RetryPolicy<X> policy) throws X, InterruptedException {
+        for (int member = policy.begin(preferred.get()); ; member = after(member)) {
+            Optional<Unreachable> cause = channels.get(member).connect(policy.connectTimeout());
+            if (cause.isEmpty()) {
+                return member;
             }
+            abandon(member);
+            policy.unreachable(member, cause.get());
         }
-        return switch (logIn()) {
-            case GrpcReply.Answer<String> login -> ask(call, login.message());
-            case GrpcReply.Refused<String> refused -> new GrpcReply.Refused<>(refused.refusal());
-        };
-    }
-
-    private GrpcReply<String> logIn() {
-        EtcdAccess.Login login = Objects.requireNonNull(access.login());
-        AuthenticateRequest question = AuthenticateRequest.newBuilder()
-                .setName(login.name())
-                .setPassword(login.password())
-                .build();
-        return switch (ask(new Call<>(question, AuthenticateResponse.class, true), "")) {
-            case GrpcReply.Answer<AuthenticateResponse> answer ->
-                remember(answer.message().getToken());
-            case GrpcReply.Refused<AuthenticateResponse> refused
-            when refused.refusal().text().endsWith(WITHOUT_USERS) -> remember("");
-            case GrpcReply.Refused<AuthenticateResponse> refused -> new GrpcReply.Refused<>(refused.refusal());
-        };
-    }
-
-    private GrpcReply<String> remember(String login) {
-        token = login;
-        return GrpcReply.of(login);
-    }
-
-    private static boolean isOutdated(Refusal refusal) {
-        return refusal.code() == Code.UNAUTHENTICATED || refusal.text().endsWith(OUTDATED);
-    }
-
-    private <A> GrpcReply<A> ask(Call<A> call, String login) {
-        int first = preferred.get();
-        for (int i = 1; ; i++) {
-            V3Channel route = routes.get((first + i - 1) % routes.size());
-            Optional<Unreachable> unreachable;
-            Reply reply;
-            try {
-                unreachable = route.connect(access.limits().answer());
-                reply = unreachable.isPresent()
-                        ? new Reply.Status("UNAVAILABLE", unreachable.get().reason())
-                        : route.call(call.question(), options(login));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return GrpcReply.refuse(Code.CANCELLED, "interrupted");
-            }
-            if (reply instanceof Reply.Response(var message)) {
-                return GrpcReply.of(call.answer().cast(message));
-            }
-            GrpcReply.Refused<A> refused = refused(route, (Reply.Status) reply);
-            boolean answered = refused.refusal().code() != Code.UNAVAILABLE;
-            if (answered || i == routes.size() || !(call.repeatable() || unreachable.isPresent())) {
-                return refused;
-            }
-        }
-    }
-
-    private V3Channel.Options options(String login) {
-        return new V3Channel.Options(login, false, access.limits().answer());
-    }
-
-    private <A> GrpcReply.Refused<A> refused(V3Channel route, Reply.Status status) {
-        Code code = Code.valueOf(status.code());
-        if (code != Code.UNAVAILABLE) {
-            return new GrpcReply.Refused<>(new Refusal(code, status.text()));
-        }
-        int now = preferred.get();
-        if (routes.get(now) == route) {
-            preferred.compareAndSet(now, (now + 1) % routes.size());
-        }
-        return new GrpcReply.Refused<>(
-                new Refusal(Code.UNAVAILABLE, "no answer from " + route.endpoint() + ": " + status.text()));
     }
 }

@@ -143,10 +143,6 @@ public final class V3Channel implements AutoCloseable {
         }
     }
 
-    URI endpoint() {
-        return endpoint;
-    }
-
     private Options defaults() {
         return new Options("", false, access.limits().answer());
     }

@@ -1,4 +1,5 @@
-/// Clients of etcd's v3 API: `V3Channel` for one member, and `EtcdClient` with login and failover.
+/// Clients of etcd's v3 API: `V3Channel` for one member, and `EtcdClient` with login and failover,
+/// whose callers may bring a `RetryPolicy`.
 ///
 /// They speak gRPC on a blocking socket (`FrameSocket`, `CallMultiplexer`, `OutgoingCall`), because starting grpc-java
 /// and Netty would take most of the time of an `etcdctl` command.
