@@ -19,7 +19,7 @@ final class Dialer {
     private final SecureShell shell;
     private final @Nullable SSLSocketFactory secureSockets;
 
-    Dialer(Arguments line, SecureShell shell, String url) throws CommandFailure {
+    Dialer(OptionValues line, SecureShell shell, String url) throws CommandFailure {
         boolean local = url.startsWith("unix://") || url.startsWith("file://");
         this.socket = local ? Path.of(url.substring("unix://".length())) : null;
         this.endpoint = local ? Endpoint.parse("localhost") : remote(url);
@@ -68,7 +68,7 @@ final class Dialer {
         throw new CommandFailure("Unable to initialize client: \"" + url + "\" has no valid host and port");
     }
 
-    private static SSLSocketFactory secureSockets(Arguments line) throws CommandFailure {
+    private static SSLSocketFactory secureSockets(OptionValues line) throws CommandFailure {
         try {
             TlsOptions tls = new TlsOptions(
                     file(line, Options.CERT_FILE, Options.OLD_CERT_FILE),
@@ -82,7 +82,7 @@ final class Dialer {
         }
     }
 
-    private static String file(Arguments line, Flag flag, Flag older) {
+    private static String file(OptionValues line, Flag flag, Flag older) {
         return line.get(flag).isEmpty() ? line.get(older) : line.get(flag);
     }
 }

@@ -77,8 +77,8 @@ public final class Fleetctl {
             Path machineId,
             WaitClock clock)
             throws CommandFailure, InterruptedException {
-        Arguments line = new Arguments(programs.env());
-        List<String> rest = line.readLeading(Options.GLOBAL, args);
+        OptionValues line = OptionValues.leading(programs.env(), Options.GLOBAL, args);
+        List<String> rest = line.words();
         if (line.isSet(Options.VERSION)) {
             return show(out, VERSION);
         }
@@ -86,14 +86,13 @@ public final class Fleetctl {
             return show(out, VerbTable.help());
         }
         String word = rest.getFirst();
-        List<String> words = rest.subList(1, rest.size());
         if (word.equals("version")) {
-            line.readAll(Options.GLOBAL, words, false);
+            line = line.afterVerb(Options.GLOBAL, false);
             refuseSurplus(line, 0, word);
             return show(out, line.isSet(Options.HELP) ? VerbTable.help() : VERSION);
         }
         if (word.equals("help")) {
-            line.readAll(Options.GLOBAL, words, false);
+            line = line.afterVerb(Options.GLOBAL, false);
             refuseSurplus(line, 1, "help [COMMAND]");
             List<String> topic = line.words();
             return show(out, topic.isEmpty() ? VerbTable.help() : VerbTable.help(VerbTable.named(topic.getFirst())));
@@ -101,7 +100,7 @@ public final class Fleetctl {
         Verb verb = VerbTable.named(word);
         List<Flag> flags = new ArrayList<>(verb.flags());
         flags.addAll(Options.GLOBAL);
-        line.readAll(flags, words, verb.endsWithCommand());
+        line = line.afterVerb(flags, verb.endsWithCommand());
         if (line.isSet(Options.HELP)) {
             return show(out, VerbTable.help(verb));
         }
@@ -123,7 +122,7 @@ public final class Fleetctl {
         }
     }
 
-    private static void refuseSurplus(Arguments line, int max, String usage) throws CommandFailure {
+    private static void refuseSurplus(OptionValues line, int max, String usage) throws CommandFailure {
         if (line.words().size() > max) {
             throw new CommandFailure(
                     "unexpected argument \"" + line.words().get(max) + "\"\nUsage: fleetctl " + usage.strip());

@@ -52,7 +52,7 @@ final class RemoteVerbs {
         if (unit.current() == TargetState.INACTIVE) {
             throw new CommandFailure("Unit " + unit.name() + " does not appear to be running.");
         }
-        Arguments line = session.line();
+        OptionValues line = session.line();
         if (asksDaemon(session, unit)) {
             OptionalInt told = new DaemonRoute(session, unit.name())
                     .journal(line.number(Options.LINES), line.get(Options.OUTPUT), line.isSet(Options.FOLLOW));
@@ -69,7 +69,7 @@ final class RemoteVerbs {
     }
 
     static int ssh(Session session) throws IOException, CommandFailure, InterruptedException {
-        Arguments line = session.line();
+        OptionValues line = session.line();
         List<String> words = line.words();
         String machine = line.get(Options.MACHINE);
         String unit = line.get(Options.UNIT);

@@ -14,10 +14,10 @@ final class SecureShell {
     private static final List<Flag> OPTIONS =
             List.of(Options.SSH_USERNAME, Options.SSH_TIMEOUT, Options.KNOWN_HOSTS, Options.STRICT_HOST_KEYS);
 
-    private final Arguments line;
+    private final OptionValues line;
     private final Programs programs;
 
-    SecureShell(Arguments line, Programs programs) {
+    SecureShell(OptionValues line, Programs programs) {
         this.line = line;
         this.programs = programs;
     }

@@ -12,7 +12,7 @@ import java.util.List;
 
 /// One command at work: its options, the cluster and the terminal.
 record Session(
-        Arguments line,
+        OptionValues line,
         Fleet fleet,
         SecureShell shell,
         Programs programs,
@@ -22,7 +22,7 @@ record Session(
         Path machineId,
         WaitClock clock) {
     static Session open(
-            Arguments line,
+            OptionValues line,
             Programs programs,
             InputStream in,
             PrintStream out,
@@ -44,7 +44,7 @@ record Session(
         }
     }
 
-    private static Fleet fleet(Arguments line, SecureShell shell, PrintStream err) throws CommandFailure {
+    private static Fleet fleet(OptionValues line, SecureShell shell, PrintStream err) throws CommandFailure {
         String driver = line.get(Options.DRIVER);
         boolean keyspace = driver.equalsIgnoreCase("etcd");
         if (!keyspace && !driver.equalsIgnoreCase("api")) {

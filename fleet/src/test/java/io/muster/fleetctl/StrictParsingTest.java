@@ -80,9 +80,9 @@ class StrictParsingTest {
         assertInert(1, "\"ture\"", line + " --" + flag.name() + "=ture");
         assertInert(1, "\"\"", line + " --" + flag.name() + "=");
         if (!flag.equals(Options.VERSION)) {
-            env.put(Arguments.variable(flag), "ture");
+            env.put(OptionValues.variable(flag), "ture");
             assertInert(1, "\"ture\"", line);
-            env.remove(Arguments.variable(flag));
+            env.remove(OptionValues.variable(flag));
         }
     }
 
@@ -115,8 +115,9 @@ class StrictParsingTest {
     }
 
     @Test
-    void emptyVariableKeepsHostKeyCheckingOn() {
-        assertTrue(new Arguments(Map.of("FLEETCTL_STRICT_HOST_KEY_CHECKING", "")).isSet(Options.STRICT_HOST_KEYS));
+    void emptyVariableKeepsHostKeyCheckingOn() throws CommandFailure {
+        assertTrue(OptionValues.leading(Map.of("FLEETCTL_STRICT_HOST_KEY_CHECKING", ""), List.of(), List.of())
+                .isSet(Options.STRICT_HOST_KEYS));
     }
 
     private void assertInert(int code, String expected, String line) {

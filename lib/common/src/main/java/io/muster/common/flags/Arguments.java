@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The flags and words of an etcdctl or locksmith command line, checked against a table of [Flag]s.
+/// The flags and words of a command line, checked against a table of [Flag]s.
 public final class Arguments {
     // Keyed by name: hashing the first record takes 8 ms, since it needs method handles.
     private final Map<String, String> values = new HashMap<>();
@@ -17,16 +17,62 @@ public final class Arguments {
     // The positions of the words that look like flags.
     private final List<Integer> unknownFlags = new ArrayList<>();
 
-    private Arguments() {}
+    /// Where programs differ: the values that they accept, the end of the flags, and the wording of errors.
+    public interface Syntax {
+        /// Whether all that follows these arguments is words.
+        boolean endsFlags(Arguments soFar);
+
+        void check(Flag flag, String value) throws BadFlag;
+
+        BadFlag unknown(String word);
+
+        BadFlag missingValue(String word);
+    }
+
+    private static final class EtcdctlSyntax implements Syntax {
+        @Override
+        public boolean endsFlags(Arguments soFar) {
+            return false;
+        }
+
+        @Override
+        public void check(Flag flag, String value) throws BadFlag {
+            checkKind(flag, value);
+        }
+
+        @Override
+        public BadFlag unknown(String word) {
+            return BadFlag.unknown(word);
+        }
+
+        @Override
+        public BadFlag missingValue(String word) {
+            return new BadFlag(word, "option " + word + " needs a value");
+        }
+    }
+
+    private final Syntax syntax;
+
+    private Arguments(Syntax syntax) {
+        this.syntax = syntax;
+    }
 
     /// Reads the flags before the first word. That word and everything after it remain words.
     public static Arguments leading(List<Flag> flags, List<String> line) throws BadFlag {
-        return new Arguments().read(flags, line, 0, false);
+        return leading(flags, line, new EtcdctlSyntax());
+    }
+
+    public static Arguments leading(List<Flag> flags, List<String> line, Syntax syntax) throws BadFlag {
+        return new Arguments(syntax).read(flags, line, 0, false);
     }
 
     /// Reads flags anywhere before `--`.
     public static Arguments everywhere(List<Flag> flags, List<String> line) throws BadFlag {
-        return new Arguments().read(flags, line, Integer.MAX_VALUE, false);
+        return everywhere(flags, line, new EtcdctlSyntax());
+    }
+
+    public static Arguments everywhere(List<Flag> flags, List<String> line, Syntax syntax) throws BadFlag {
+        return new Arguments(syntax).read(flags, line, Integer.MAX_VALUE, false);
     }
 
     /// Reads the flags of an etcdctl verb. As in 2.3.8, an unknown flag after a word is a word itself if the line
@@ -35,7 +81,7 @@ public final class Arguments {
     ///
     /// @param programAt the position of the word that names a program to run, which ends the flags
     public static Arguments ofVerb(List<Flag> flags, List<String> line, int programAt) throws BadFlag {
-        return new Arguments().read(flags, line, programAt, true);
+        return new Arguments(new EtcdctlSyntax()).read(flags, line, programAt, true);
     }
 
     /// Whether the word at this position begins with a dash and was not protected by `--`.
@@ -96,7 +142,7 @@ public final class Arguments {
         boolean flagsFirst = false;
         FlagScanner scanner = new FlagScanner(line);
         while (scanner.next()) {
-            if (scanner.isTerminator() || (scanner.isOperand() && words.size() >= lastWord)) {
+            if (scanner.isTerminator() || (scanner.isOperand() && words.size() >= lastWord) || syntax.endsFlags(this)) {
                 words.addAll(scanner.rest());
                 break;
             }
@@ -110,7 +156,7 @@ public final class Arguments {
             // As with getopt, a number may follow its letter directly: -w5.
             Flag attached = flag == null && keepUnknown ? withAttachedNumber(flags, word) : null;
             if (attached != null) {
-                check(attached, word.substring(2));
+                syntax.check(attached, word.substring(2));
                 values.put(attached.name(), word.substring(2));
                 continue;
             }
@@ -121,13 +167,13 @@ public final class Arguments {
                 continue;
             }
             if (flag == null) {
-                throw BadFlag.unknown(word);
+                throw syntax.unknown(word);
             }
             String value = scanner.value(flag.isSwitch());
             if (value == null) {
-                throw new BadFlag(word, "option " + word + " needs a value");
+                throw syntax.missingValue(word);
             }
-            check(flag, value);
+            syntax.check(flag, value);
             // No lambda here: the first one of a process takes several milliseconds.
             String before = flag.kind() == Flag.Kind.LIST ? values.get(flag.name()) : null;
             values.put(flag.name(), before == null ? value : before + "," + value);
@@ -140,7 +186,7 @@ public final class Arguments {
         return flag != null && (flag.kind() == Flag.Kind.NUMBER || flag.kind() == Flag.Kind.SECONDS) ? flag : null;
     }
 
-    private static void check(Flag flag, String value) throws BadFlag {
+    private static void checkKind(Flag flag, String value) throws BadFlag {
         String wanted =
                 switch (flag.kind()) {
                     case TEXT, LIST -> null;
@@ -174,7 +220,7 @@ public final class Arguments {
     public static final class BadFlag extends Exception {
         private final String word;
 
-        BadFlag(String word, String message) {
+        public BadFlag(String word, String message) {
             super(message);
             this.word = word;
         }
