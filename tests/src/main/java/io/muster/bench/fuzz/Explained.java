@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// The accepted differences, which come from time and chance. Each names one operation and one field of its
-/// answer, and is listed in `docs/reference/compatibility.md`. None depends on a path or an error code. A recorded run
+/// answer. None depends on a path or an error code. A recorded run
 /// proves that each is needed.
 ///
 /// The servers timestamp expiring nodes with their own clocks, a moment apart. From these they compute the

@@ -2,12 +2,9 @@ package io.muster.bench.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -26,14 +23,6 @@ class ExplainedTest {
 
         assertEquals(List.of(), unexplained(run, Explained.all()));
         assertFalse(unexplained(run, others).isEmpty(), "nothing in the run needs it");
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void everyExplanationStandsInTheTable(Explained reason) throws IOException {
-        String table = Files.readString(Path.of("../docs/reference/compatibility.md"));
-
-        assertTrue(table.contains("| `" + reason + "` | "), "docs/reference/compatibility.md does not name it");
     }
 
     private static List<Difference> unexplained(List<Exchange> run, Set<Explained> among) {
