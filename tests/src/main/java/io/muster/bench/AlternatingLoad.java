@@ -18,7 +18,7 @@ public record AlternatingLoad(Wrk wrk, int rounds, Duration length, Duration tri
 
     /// Measures each server, given by its name and the present address of its leader.
     ///
-    /// @param kind `write`, `read`, `quorum-read` or `handshake`
+    /// @param kind `write`, `read` or `quorum-read`
     public Map<String, Figures> measure(String kind, Map<String, Supplier<V2Client>> servers, int clients) {
         Map<String, Integer> threads = new HashMap<>();
         servers.forEach((name, server) -> threads.put(name, fittingThreads(kind, server, clients)));
@@ -57,7 +57,7 @@ public record AlternatingLoad(Wrk wrk, int rounds, Duration length, Duration tri
 
     private Wrk.Figure once(String kind, Supplier<V2Client> server, int clients, int threads, Duration time) {
         return switch (kind) {
-            case "write", "read", "handshake" -> wrk.run(kind, "", server.get(), clients, threads, time);
+            case "write", "read" -> wrk.run(kind, "", server.get(), clients, threads, time);
             case "quorum-read" -> wrk.run("read", "?quorum=true", server.get(), clients, threads, time);
             default ->
                 throw new IllegalArgumentException("unknown kind " + kind + "; there are write, read, quorum-read");

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// @param bytes the size of each value
 public record Keys(String folder, int count, int bytes) {
     /// The keys that the scripts of [Wrk] overwrite and read.
-    static final Keys OF_WRK = new Keys("/bench", 10_000, 100);
+    public static final Keys OF_WRK = new Keys("/bench", 10_000, 100);
 
     private static final int CLIENTS = 64;
 

@@ -3,6 +3,8 @@ package io.muster.bench;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /// The time that killed members need to serve again, with a long log.
@@ -20,6 +22,36 @@ public record Recovery(StaticCluster cluster, Wrk wrk) {
         while (index() < index) {
             wrk.run("write", "", cluster.leaderClient(), CLIENTS, THREADS, SLICE);
         }
+    }
+
+    /// Kills the leader, and starts it again once the others accept writes.
+    ///
+    /// @return the time until the first acknowledged write
+    public Duration failover() {
+        int leader = cluster.leader();
+        List<V2Client> survivors = IntStream.range(0, cluster.size())
+                .filter(member -> member != leader)
+                .mapToObj(cluster::client)
+                .toList();
+        CompletableFuture<Long> first = new CompletableFuture<>();
+        long start = System.nanoTime();
+        cluster.process(leader).kill();
+        // A survivor may hold a write for seconds and then fail it, so new writes do not wait for earlier ones.
+        Eventually.await("a write after the leader's death", LIMIT, () -> {
+            survivors.forEach(survivor -> Thread.startVirtualThread(() -> {
+                try {
+                    if (survivor.set(MARK, "x").ok()) {
+                        first.complete(System.nanoTime());
+                    }
+                } catch (IOException e) {
+                    // This write failed; another one is on its way.
+                }
+            }));
+            return first.isDone();
+        });
+        cluster.restart(leader);
+        cluster.awaitHealthy();
+        return Duration.ofNanos(first.join() - start);
     }
 
     /// Kills all members, and starts them again.

@@ -10,10 +10,10 @@ public final class FeltBench {
 
     public static void main(String[] args) throws IOException {
         Table table = new Table(List.of(
-                new WatchTrial(),
+                WatchTrial.latency(),
                 new FreshTrial(),
-                new EtcdctlTrial(),
-                new RecoveryTrial(),
+                EtcdctlTrial.once(),
+                RecoveryTrial.fixed(),
                 TlsTrial.soonAfterStart(),
                 LoadTrial.writesAndReads()));
         try {

@@ -25,13 +25,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Load on the leaders of two clusters in turn, while the other cluster is idle.
 public final class LoadTrial implements Trial {
-    private static final Duration LENGTH = Duration.ofSeconds(2);
     private static final Duration TRIAL = Duration.ofSeconds(1);
     private static final Duration WARM_UP = Duration.ofSeconds(5);
     private static final Duration WRITE_WARM_UP = Duration.ofSeconds(20);
-    private static final int ROUNDS = 5;
+    private static final List<String> OPTIONS = List.of("--rounds=N", "--seconds=N");
+    private static final List<String> KINDS = List.of("write", "read", "quorum-read");
 
     private final List<Cell> cells;
+    private final List<String> options;
+    private final int rounds;
+    private final int seconds;
 
     /// One load, and the rows that it gives.
     private record Cell(
@@ -55,7 +58,22 @@ public final class LoadTrial implements Trial {
     }
 
     private LoadTrial(Stream<Cell> cells) {
+        this(cells, OPTIONS, 5, 2);
+    }
+
+    private LoadTrial(Stream<Cell> cells, List<String> options, int rounds, int seconds) {
         this.cells = cells.toList();
+        this.options = options;
+        this.rounds = rounds;
+        this.seconds = seconds;
+    }
+
+    static LoadTrial throughput() {
+        Stream<Cell> cells = KINDS.stream()
+                .flatMap(kind -> Stream.of(1, 16, 64, 256)
+                        .map(clients -> Cell.of(kind, kind + "s", kind.replace('-', ' ') + "s", clients)))
+                .map(cell -> cell.with(Row.lower(cell.rate().word() + "-p99", "  p99 latency, ms"), null));
+        return new LoadTrial(cells, List.of("--rounds=N", "--seconds=N", "--kinds=" + String.join(",", KINDS)), 3, 5);
     }
 
     static LoadTrial writesAndReads() {
@@ -82,25 +100,41 @@ public final class LoadTrial implements Trial {
     }
 
     @Override
+    public List<String> options() {
+        return options;
+    }
+
+    @Override
     public void run(Stage stage) throws IOException {
+        List<String> kinds = stage.options().list("--kinds", KINDS);
+        for (String kind : kinds) {
+            if (!KINDS.contains(kind)) {
+                throw new IllegalArgumentException("unknown kind " + kind + "; there are " + String.join(", ", KINDS));
+            }
+        }
         List<Cell> wanted = cells.stream()
-                .filter(cell -> cell.rows().anyMatch(stage::wants))
+                .filter(cell -> kinds.contains(cell.kind()) && cell.rows().anyMatch(stage::wants))
                 .toList();
+        if (wanted.isEmpty()) {
+            throw new IllegalArgumentException("--kinds and --rows have no row in common");
+        }
         Path folder = Files.createDirectory(stage.data().resolve("load"));
+        AlternatingLoad load = new AlternatingLoad(
+                new Wrk(folder.resolve("scripts")), stage.rounds(rounds), stage.roundLength(seconds), TRIAL, WARM_UP);
         Map<String, StaticCluster> clusters = new LinkedHashMap<>();
         try {
             stage.servers()
                     .forEach((peer, server) -> clusters.put(
                             peer, StaticCluster.start(server, folder.resolve("cluster" + clusters.size()), 3)));
-            measure(wanted, clusters, new Wrk(folder.resolve("scripts")), stage.results());
+            measure(wanted, clusters, load, stage.results());
         } finally {
             clusters.values().forEach(StaticCluster::close);
             Directories.delete(folder);
         }
     }
 
-    private static void measure(List<Cell> wanted, Map<String, StaticCluster> clusters, Wrk wrk, Results results) {
-        AlternatingLoad load = new AlternatingLoad(wrk, ROUNDS, LENGTH, TRIAL, WARM_UP);
+    private static void measure(
+            List<Cell> wanted, Map<String, StaticCluster> clusters, AlternatingLoad load, Results results) {
         Set<String> kinds = wanted.stream().map(Cell::kind).collect(Collectors.toSet());
         Map<String, Supplier<V2Client>> leaders = new LinkedHashMap<>();
         clusters.forEach((peer, cluster) -> {
@@ -109,7 +143,7 @@ public final class LoadTrial implements Trial {
             if (kinds.contains("write")) {
                 // Few clients make many log entries, whose code the JVM would otherwise compile during the rounds.
                 for (int clients : List.of(64, 4)) {
-                    var _ = wrk.run("write", "", cluster.leaderClient(), clients, 1, WRITE_WARM_UP);
+                    var _ = load.wrk().run("write", "", cluster.leaderClient(), clients, 1, WRITE_WARM_UP);
                 }
             }
         });
@@ -121,17 +155,19 @@ public final class LoadTrial implements Trial {
                 }
             });
             Row cpu = cell.cpu();
-            for (int round = 0; cpu != null && round < ROUNDS; round++) {
-                clusters.forEach((peer, cluster) -> results.add(cpu, peer, cpuMicros(cell, cluster, wrk)));
+            for (int round = 0; cpu != null && round < load.rounds(); round++) {
+                clusters.forEach((peer, cluster) -> results.add(cpu, peer, cpuMicros(cell, cluster, load)));
             }
         }
     }
 
-    private static double cpuMicros(Cell cell, StaticCluster cluster, Wrk wrk) {
+    private static double cpuMicros(Cell cell, StaticCluster cluster, AlternatingLoad load) {
         V2Client leader = cluster.leaderClient();
         Duration before = cluster.processorTime();
-        double requests =
-                wrk.run(cell.kind(), "", leader, cell.clients(), 1, LENGTH).perSecond() * LENGTH.toSeconds();
+        double requests = load.wrk()
+                        .run(cell.kind(), "", leader, cell.clients(), 1, load.length())
+                        .perSecond()
+                * load.length().toSeconds();
         return cluster.processorTime().minus(before).toNanos() / 1e3 / requests;
     }
 }

@@ -1,4 +1,4 @@
-/// The trials of `./muster bench felt`: latency, startup, memory and throughput, compared with etcd in one table.
+/// The trials of the v2 API: latency, startup, memory, recovery and throughput, compared with etcd.
 @NullMarked
 package io.muster.bench.felt;
 

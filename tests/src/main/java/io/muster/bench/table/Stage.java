@@ -5,6 +5,7 @@ import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,6 +35,16 @@ public record Stage(
 
     public boolean wants(Row... rows) {
         return List.of(rows).stream().anyMatch(wanted::contains);
+    }
+
+    /// The value of `--rounds`, or a trial's default.
+    public int rounds(int otherwise) {
+        return (int) options.number("--rounds", otherwise, 1, Integer.MAX_VALUE);
+    }
+
+    /// The value of `--seconds`, or a trial's default.
+    public Duration roundLength(int otherwise) {
+        return Duration.ofSeconds(options.number("--seconds", otherwise, 1, Integer.MAX_VALUE));
     }
 
     /// Measures the servers in turn, each alone on the machine.

@@ -28,11 +28,14 @@ public record Table(List<Trial> trials) {
     /// @throws IllegalArgumentException naming a wrong argument
     /// @throws IllegalStateException if a trial fails
     public Image print(String[] args, PrintStream out) throws IOException {
-        BenchOptions options = new BenchOptions(
-                args,
-                Stream.concat(OPTIONS.stream(), trials.stream().flatMap(trial -> trial.options().stream()))
-                        .distinct()
-                        .toArray(String[]::new));
+        List<String> known = Stream.concat(OPTIONS.stream(), trials.stream().flatMap(trial -> trial.options().stream()))
+                .distinct()
+                .toList();
+        BenchOptions options = new BenchOptions(args, known.toArray(String[]::new));
+        // A malformed number must fail now, not when its trial starts minutes later.
+        known.stream()
+                .filter(option -> option.endsWith("=N"))
+                .forEach(option -> options.number(option.replace("=N", ""), 0));
         List<Row> rows = trials.stream().flatMap(trial -> trial.rows().stream()).toList();
         Set<Row> wanted =
                 Row.named(options.list("--rows", rows.stream().map(Row::word).toList()), rows);

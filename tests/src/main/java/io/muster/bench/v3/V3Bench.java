@@ -1,5 +1,6 @@
 package io.muster.bench.v3;
 
+import io.muster.bench.felt.EtcdctlTrial;
 import io.muster.bench.felt.LoadTrial;
 import io.muster.bench.felt.TlsTrial;
 import io.muster.bench.table.Table;
@@ -30,7 +31,7 @@ public final class V3Bench {
         trials.add(new LargeStoreTrial());
         trials.add(LoadTrial.v2Writes());
         trials.add(TlsTrial.warm());
-        trials.add(new GetCommandTrial());
+        trials.add(EtcdctlTrial.bothApis());
         trials.add(new EmbeddedTrial());
         return trials;
     }

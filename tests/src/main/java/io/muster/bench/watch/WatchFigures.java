@@ -30,10 +30,6 @@ public record WatchFigures(
         return wakes.get(wakes.size() / 2);
     }
 
-    Duration medianWrite() {
-        return writes.get(writes.size() / 2);
-    }
-
     /// The 99th percentile of unrelated writes.
     public Duration worstWrites() {
         return writes.get(writes.size() * 99 / 100);
