@@ -10,8 +10,10 @@ import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
 import io.muster.testing.TestJvm;
+import io.muster.testing.WireClient;
+import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +60,7 @@ abstract class AdmissionFixture {
             "fleet", new Port(first + 5, BEARER, "/fleet/v1/machines"));
 
     private final List<ServerProcess> programs = new ArrayList<>();
-    private final List<Socket> sockets = new ArrayList<>();
+    private final List<WireClient> sockets = new ArrayList<>();
     List<DeclaredRoute> http = List.of();
     List<DeclaredRoute> grpc = List.of();
     String token = "";
@@ -119,8 +121,8 @@ abstract class AdmissionFixture {
         token = new V2Client(url(4)).get("/new").body().replaceAll(".*/", "");
         // gRPC starts with its first client.
         for (Port port : List.of(discovery, client, new Port(first + 3, "", ""))) {
-            Eventually.await("the status UNIMPLEMENTED", LIMIT, () -> RawHttp.grpcEnd(
-                            open(port, RawHttp.grpcCall("/no.Service/Method", 0, "")))
+            Eventually.await("the status UNIMPLEMENTED", LIMIT, () -> GrpcFrames.end(
+                            open(port, GrpcFrames.call("/no.Service/Method", 0, "")))
                     .contains("grpc-status\2" + 12));
         }
         List<DeclaredRoute> all = programs.stream()
@@ -133,15 +135,13 @@ abstract class AdmissionFixture {
 
     @AfterEach
     void stillServes() throws IOException {
-        for (Socket socket : sockets) {
+        for (WireClient socket : sockets) {
             socket.close();
         }
         sockets.clear();
         ports.forEach((name, port) -> Eventually.await("the " + name + " port", LIMIT, () -> {
             programs.forEach(ServerProcess::requireAlive);
-            return RawHttp.status(
-                            RawHttp.exchange(port.number(), RawHttp.head("GET", port.probe(), port.credentials(), 0)))
-                    == 200;
+            return status(exchangeOnce(port, head("GET", port.probe(), port.credentials(), 0))) == 200;
         }));
     }
 
@@ -152,20 +152,50 @@ abstract class AdmissionFixture {
 
     void administer(String method, String path, String body) {
         String response = send(client, method, path, ROOT, body);
-        assertEquals(2, RawHttp.status(response) / 100, response);
+        assertEquals(2, status(response) / 100, response);
     }
 
     static String send(Port port, String method, String path, String headers, String body) {
-        return exchange(port, RawHttp.head(method, path, headers, body.length()) + body);
+        return exchange(port, head(method, path, headers, body.length()) + body);
     }
 
     // On a busy host, this client may itself miss the short timeout.
     static String exchange(Port port, String request) {
-        return Eventually.await("a response", LIMIT, () -> RawHttp.exchange(port.number(), request), _ -> true);
+        return Eventually.await("a response", LIMIT, () -> exchangeOnce(port, request), _ -> true);
     }
 
-    Socket open(Port port, String text) throws IOException {
-        sockets.add(RawHttp.open(port.number(), text));
+    private static String exchangeOnce(Port port, String request) throws IOException {
+        try (WireClient connection = connect(port, request)) {
+            byte[] response = connection.input().readAllBytes();
+            if (response.length == 0) {
+                throw new EOFException("no response");
+            }
+            return new String(response, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    /// The head of a request, whose length may be false.
+    static String head(String method, String path, String headers, long length) {
+        return method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n" + headers
+                + "Content-Length: " + length + "\r\n\r\n";
+    }
+
+    static int status(String response) {
+        return Integer.parseInt(response.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length()));
+    }
+
+    /// Connects with a small receive buffer, and sends the text.
+    static WireClient connect(Port port, String text) throws IOException {
+        WireClient connection = new WireClient(
+                URI.create("http://127.0.0.1:" + port.number()),
+                Duration.ofMinutes(1),
+                socket -> socket.setReceiveBufferSize(16 << 10));
+        var _ = connection.trySend(text);
+        return connection;
+    }
+
+    WireClient open(Port port, String text) throws IOException {
+        sockets.add(connect(port, text));
         return sockets.getLast();
     }
 

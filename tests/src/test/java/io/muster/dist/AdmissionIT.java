@@ -9,9 +9,9 @@ import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Nesting;
 import io.muster.testing.Eventually;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.net.Socket;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -52,7 +52,8 @@ class AdmissionIT extends AdmissionFixture {
                             accept + "fleet-lock-protocol: true\r\n",
                             body))
                     .toList();
-            List<Integer> statuses = responses.stream().map(RawHttp::status).toList();
+            List<Integer> statuses =
+                    responses.stream().map(AdmissionFixture::status).toList();
             assertFalse(responses.toString().contains(token), each + " reveals a token");
             if (Set.of(Audience.KEY_USERS, Audience.UPSTREAM_USERS, Audience.ADMIN)
                     .contains(each.route().audience())) {
@@ -86,8 +87,8 @@ class AdmissionIT extends AdmissionFixture {
             }
             boolean watch = each.route().path().endsWith("/Watch");
             String message = watch ? "\12" + (char) fields.length() + fields : fields;
-            String response = RawHttp.grpcEnd(open(
-                    discovery, RawHttp.grpcCall(each.route().path(), message.length(), message) + RawHttp.grpcLast()));
+            String response = GrpcFrames.end(open(
+                    discovery, GrpcFrames.call(each.route().path(), message.length(), message) + GrpcFrames.last()));
 
             assertTrue(
                     response.matches(watch ? "(?s).*tokens cannot be listed.*" : "(?s).*grpc-status\1[379].*"),
@@ -104,8 +105,8 @@ class AdmissionIT extends AdmissionFixture {
             if (each.route().audience() == Audience.V3_USERS) {
                 // A watch of the key "x". Other methods get an empty message.
                 String message = path.equals("/etcdserverpb.Watch/Watch") ? "\12\3\12\1x" : "";
-                String response = RawHttp.grpcEnd(
-                        open(client, RawHttp.grpcCall(path, message.length(), message) + RawHttp.grpcLast()));
+                String response = GrpcFrames.end(
+                        open(client, GrpcFrames.call(path, message.length(), message) + GrpcFrames.last()));
                 if (!response.matches("(?s).*(user name is empty|authentication|permission denied).*")) {
                     served.add(path);
                 }
@@ -145,13 +146,12 @@ class AdmissionIT extends AdmissionFixture {
             expect(
                     413,
                     each,
-                    exchange(port, RawHttp.head(each.method(), each.path(token), PAGE + port.credentials(), tooLarge)));
+                    exchange(port, head(each.method(), each.path(token), PAGE + port.credentials(), tooLarge)));
         }
         for (Port port : Set.copyOf(ports.values())) {
-            String head = RawHttp.head("GET", port.probe(), "X-Large: " + "x".repeat(1 << 20) + "\r\n", 0);
-            try (Socket socket = RawHttp.open(port.number(), head)) {
-                assertEquals(
-                        "HTTP/1.1 431", new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+            String head = head("GET", port.probe(), "X-Large: " + "x".repeat(1 << 20) + "\r\n", 0);
+            try (WireClient socket = connect(port, head)) {
+                assertEquals("HTTP/1.1 431", new String(socket.input().readNBytes(12), StandardCharsets.UTF_8));
             } catch (SocketException e) {
                 // The server may disconnect before it has received everything.
                 assertTrue(String.valueOf(e.getMessage()).contains("reset"), e::toString);
@@ -180,7 +180,7 @@ class AdmissionIT extends AdmissionFixture {
                 expect(400, each, deepPath);
                 assertTrue(each.method().equals("HEAD") || deepPath.contains("levels"), each + ": " + deepPath);
             } else {
-                assertEquals(4, RawHttp.status(deepPath) / 100, each + ": " + deepPath);
+                assertEquals(4, status(deepPath) / 100, each + ": " + deepPath);
             }
             if (each.route().body().format() == Body.Format.JSON) {
                 String deepJson = send(port, each.method(), each.path(token), headers, "[".repeat(50_000));
@@ -197,29 +197,29 @@ class AdmissionIT extends AdmissionFixture {
     /// Each client keeps sending, so an idle timeout would never end it.
     @Test
     void slowRequestsAreDisconnected() throws IOException {
-        Map<Socket, String> slow = new HashMap<>();
+        Map<WireClient, String> slow = new HashMap<>();
         for (DeclaredRoute each : http) {
             Port port = port(each);
             slow.put(
-                    open(port, RawHttp.head(each.method(), each.path(token), PAGE + port.credentials(), 50_000)),
+                    open(port, head(each.method(), each.path(token), PAGE + port.credentials(), 50_000)),
                     each.toString());
         }
         for (Port port : Set.copyOf(ports.values())) {
             slow.put(open(port, "GET / HTTP/1.1\r\nX-Slow: "), "a head at " + port.number());
         }
-        List<Socket> calls = new ArrayList<>();
+        List<WireClient> calls = new ArrayList<>();
         for (DeclaredRoute each : grpc) {
-            calls.add(open(port(each), RawHttp.grpcCall(each.route().path(), 50_000, "")));
+            calls.add(open(port(each), GrpcFrames.call(each.route().path(), 50_000, "")));
         }
         Eventually.polling("slow clients to be disconnected", Duration.ofMillis(250))
                 .atMost(LIMIT)
                 .untilAsserted(() -> {
-                    slow.keySet().removeIf(socket -> !RawHttp.trySend(socket, "x"));
-                    calls.forEach(call -> RawHttp.trySend(call, RawHttp.grpcData("x")));
+                    slow.keySet().removeIf(socket -> !socket.trySend("x"));
+                    calls.forEach(call -> call.trySend(GrpcFrames.data("x")));
                     assertEquals(List.of(), List.copyOf(slow.values()));
                 });
-        for (Socket call : calls) {
-            assertFalse(RawHttp.grpcEnd(call).contains("grpc-status\1" + 0));
+        for (WireClient call : calls) {
+            assertFalse(GrpcFrames.end(call).contains("grpc-status\1" + 0));
         }
     }
 
@@ -236,15 +236,12 @@ class AdmissionIT extends AdmissionFixture {
                 + written.getLast().replaceAll("(?s).*X-Etcd-Index: (\\d+).*", "$1");
         for (String path : List.of(watch, "/v2/keys/?recursive=true", "/v2/snapshot")) {
             for (int i = 0; i < 10; i++) {
-                assertTrue(open(client, RawHttp.head("GET", path, ROOT, 0))
-                                .getInputStream()
-                                .read()
-                        >= 0);
+                assertTrue(open(client, head("GET", path, ROOT, 0)).input().read() >= 0);
             }
         }
         Eventually.await("the event with both values", LIMIT, () -> {
-            try (Socket reader = RawHttp.open(client.number(), RawHttp.head("GET", watch, ROOT, 0))) {
-                return reader.getInputStream().transferTo(OutputStream.nullOutputStream()) > 2L * 6 * chars;
+            try (WireClient reader = connect(client, head("GET", watch, ROOT, 0))) {
+                return reader.input().transferTo(OutputStream.nullOutputStream()) > 2L * 6 * chars;
             }
         });
         administer("DELETE", "/v2/keys/large?recursive=true", "");
@@ -254,7 +251,7 @@ class AdmissionIT extends AdmissionFixture {
     @Test
     void deepListingsFitIntoTheHeap() throws IOException {
         administer("PUT", "/v2/keys/deep" + "/sixteen-letters".repeat(999) + "?value=1", "");
-        String listing = RawHttp.head("GET", "/v2/keys/deep?recursive=true", ROOT, 0);
+        String listing = head("GET", "/v2/keys/deep?recursive=true", ROOT, 0);
         double before = refused("response-bytes|client-timeout");
         for (int i = 0; i < 60; i++) {
             open(client, listing);
@@ -270,22 +267,22 @@ class AdmissionIT extends AdmissionFixture {
         String report = "<".repeat(16 << 10);
         for (int i = 0; i < 200; i++) {
             send(discovery, "PUT", path + "/m" + i, FORM, "value=m" + i + "=http://10.0.0." + i + ":2380");
-            assertEquals(204, RawHttp.status(send(discovery, "PUT", path + "/_report/m" + i, "", report)));
+            assertEquals(204, status(send(discovery, "PUT", path + "/_report/m" + i, "", report)));
         }
-        String status = RawHttp.head("GET", path + "/_status", "", 0);
-        List<Socket> readers = new ArrayList<>();
+        String status = head("GET", path + "/_status", "", 0);
+        List<WireClient> readers = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             readers.add(open(discovery, status));
         }
-        for (Socket reader : readers) {
-            assertTrue(reader.getInputStream().read() >= 0);
+        for (WireClient reader : readers) {
+            assertTrue(reader.input().read() >= 0);
         }
-        for (Socket reader : readers) {
+        for (WireClient reader : readers) {
             reader.close();
         }
         Eventually.await("the whole status", LIMIT, () -> {
-            try (Socket reader = RawHttp.open(discovery.number(), status)) {
-                return reader.getInputStream().transferTo(OutputStream.nullOutputStream()) > 200L * 6 * report.length();
+            try (WireClient reader = connect(discovery, status)) {
+                return reader.input().transferTo(OutputStream.nullOutputStream()) > 200L * 6 * report.length();
             }
         });
     }
@@ -308,12 +305,12 @@ class AdmissionIT extends AdmissionFixture {
     }
 
     private void callFails(int status, DeclaredRoute route, int length, String message) throws IOException {
-        String trailers = RawHttp.grpcEnd(
-                open(port(route), RawHttp.grpcCall(route.route().path(), length, message) + RawHttp.grpcLast()));
+        String trailers = GrpcFrames.end(
+                open(port(route), GrpcFrames.call(route.route().path(), length, message) + GrpcFrames.last()));
         assertTrue(trailers.contains("grpc-status\1" + status), route + ": " + trailers);
     }
 
     private static void expect(int status, DeclaredRoute route, String response) {
-        assertEquals(status, RawHttp.status(response), route + ": " + response);
+        assertEquals(status, status(response), route + ": " + response);
     }
 }

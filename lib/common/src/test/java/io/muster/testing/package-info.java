@@ -1,5 +1,5 @@
-/// Test fixtures for all modules. The demo and the benchmarks use `Ports` and `Eventually`, so those two must not
-/// depend on JUnit.
+/// Test fixtures for all modules. The demo, the fuzzer and the benchmarks run without JUnit, so `Ports`,
+/// `Eventually` and `WireClient` must not depend on it.
 @NullMarked
 package io.muster.testing;
 

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.List;
@@ -22,11 +23,11 @@ record Answer(int status, Map<String, String> headers, String body) {
     private static final List<String> COMPARED = List.of("Content-Type", INDEX, "Allow", "Location");
     private static final List<String> PRESENT = List.of("X-Etcd-Cluster-Id", "X-Raft-Index", "X-Raft-Term");
 
-    static Answer of(Reply reply, String body) {
+    static Answer of(WireClient.Head head, String body) {
         Map<String, String> kept = new TreeMap<>();
-        COMPARED.forEach(name -> reply.header(name).ifPresent(value -> kept.put(name, value)));
-        PRESENT.forEach(name -> reply.header(name).ifPresent(_ -> kept.put(name, "present")));
-        return new Answer(reply.status(), kept, body);
+        COMPARED.forEach(name -> head.header(name).ifPresent(value -> kept.put(name, value)));
+        PRESENT.forEach(name -> head.header(name).ifPresent(_ -> kept.put(name, "present")));
+        return new Answer(head.status(), kept, body);
     }
 
     /// The server stayed silent, or closed the connection.

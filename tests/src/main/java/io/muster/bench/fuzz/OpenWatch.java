@@ -1,6 +1,8 @@
 package io.muster.bench.fuzz;
 
+import io.muster.testing.WireClient;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
@@ -13,36 +15,46 @@ final class OpenWatch implements AutoCloseable {
     /// The value of the write that ends a watch.
     static final String LAST = "last";
 
-    private final Reply reply;
-    private final Connection connection;
+    private final WireClient.Head head;
+    private final WireClient connection;
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final CountDownLatch end = new CountDownLatch(1);
 
-    private OpenWatch(Reply reply, Connection connection) {
-        this.reply = reply;
+    private OpenWatch(WireClient.Head head, WireClient connection) {
+        this.head = head;
         this.connection = connection;
     }
 
-    static OpenWatch of(Reply reply, Connection connection) {
-        OpenWatch watch = new OpenWatch(reply, connection);
-        Thread.startVirtualThread(watch::gather);
+    static OpenWatch of(String method, WireClient.Head head, WireClient connection) {
+        OpenWatch watch = new OpenWatch(head, connection);
+        Thread.startVirtualThread(() -> watch.gather(method));
         return watch;
     }
 
-    private void gather() {
+    private void gather(String method) {
         StringBuilder line = new StringBuilder();
         try {
-            for (int b = reply.body().read(); b >= 0; b = reply.body().read()) {
-                if (b != '\n') {
-                    line.append((char) b);
-                    continue;
+            connection.copyBody(method, head, new OutputStream() {
+                @Override
+                public void write(int b) {
+                    if (b != '\n') {
+                        line.append((char) (b & 0xFF));
+                        return;
+                    }
+                    lines.add(line.toString());
+                    if (line.indexOf("\"value\":\"" + LAST + "\"") >= 0) {
+                        end.countDown();
+                    }
+                    line.setLength(0);
                 }
-                lines.add(line.toString());
-                if (line.indexOf("\"value\":\"" + LAST + "\"") >= 0) {
-                    end.countDown();
+
+                @Override
+                public void write(byte[] bytes, int from, int count) {
+                    for (int i = from; i < from + count; i++) {
+                        write(bytes[i]);
+                    }
                 }
-                line.setLength(0);
-            }
+            });
         } catch (IOException e) {
             // The test closed the connection. The lines show whatever a server cut off.
         }
@@ -60,7 +72,7 @@ final class OpenWatch implements AutoCloseable {
 
     /// The response so far.
     Answer answer() {
-        return Answer.of(reply, String.join("\n", lines));
+        return Answer.of(head, String.join("\n", lines));
     }
 
     @Override

@@ -30,14 +30,25 @@ enum RequestForm {
         this.type = type;
     }
 
-    /// The version in the request line.
-    String version() {
-        return this == OLD_VERSION ? "HTTP/1.0" : "HTTP/1.1";
-    }
-
     /// The content type of the body; empty when it is not sent.
     Optional<String> type() {
         return type.isEmpty() ? Optional.empty() : Optional.of(type);
+    }
+
+    /// The request line and the headers of a request in this form.
+    String head(Step.Request request, String host) {
+        String version = this == OLD_VERSION ? "HTTP/1.0" : "HTTP/1.1";
+        String head = request.method() + " " + request.line() + " " + version + "\r\nHost: " + host + "\r\n";
+        if (request.form().isEmpty()) {
+            return head + "\r\n";
+        }
+        return head
+                + (type.isEmpty() ? "" : "Content-Type: " + type + "\r\n")
+                + (this == CHUNKED
+                        ? "Transfer-Encoding: chunked"
+                        : "Content-Length: " + body(request.form()).length())
+                + (this == EXPECT_CONTINUE ? "\r\nExpect: 100-continue" : "")
+                + "\r\n\r\n";
     }
 
     /// The body with urlencoded fields.
@@ -48,6 +59,18 @@ enum RequestForm {
                         + "--\r\n";
             default -> form;
         };
+    }
+
+    /// The body as it is sent, in two chunks if this form has chunks.
+    String framedBody(String form) {
+        int half = (form.length() + 1) / 2;
+        return this == CHUNKED
+                ? chunk(form.substring(0, half)) + chunk(form.substring(half)) + "0\r\n\r\n"
+                : body(form);
+    }
+
+    private static String chunk(String text) {
+        return text.isEmpty() ? "" : Integer.toHexString(text.length()) + "\r\n" + text + "\r\n";
     }
 
     private static String part(String field) {

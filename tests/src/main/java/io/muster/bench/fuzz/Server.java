@@ -1,13 +1,20 @@
 package io.muster.bench.fuzz;
 
+import io.muster.testing.WireClient;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// One of the two servers, with a single HTTP connection and one request at a time. Belongs to one thread.
 final class Server implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
     private final URI base;
-    private @Nullable Connection idle;
+    private @Nullable WireClient idle;
 
     /// @param base for instance `http://127.0.0.1:2379`
     Server(String base) {
@@ -28,22 +35,49 @@ final class Server implements AutoCloseable {
     ///
     /// @throws IOException when no server listens
     Pending begin(Step.Request request) throws IOException {
-        Connection connection = idle == null ? Connection.open(base) : idle;
+        WireClient connection = idle == null ? connect() : idle;
         idle = null;
         try {
-            connection.send(request);
+            Optional<WireClient.Head> early = write(connection, request);
+            return () -> finish(connection, request.method(), early);
         } catch (IOException e) {
             connection.close();
             return () -> Answer.none(e);
         }
-        return () -> finish(connection);
     }
 
-    private Answer finish(Connection connection) {
+    private WireClient connect() throws IOException {
+        return new WireClient(base, TIMEOUT, _ -> {});
+    }
+
+    /// Returns the head of the response if the server sent it in place of `100 Continue`.
+    private Optional<WireClient.Head> write(WireClient connection, Step.Request request) throws IOException {
+        RequestForm manner = request.manner();
+        String head = manner.head(request, base.getAuthority());
+        if (request.form().isEmpty()) {
+            connection.send(head);
+        } else if (manner == RequestForm.EXPECT_CONTINUE) {
+            connection.send(head);
+            WireClient.Head first = connection.anyHead();
+            if (first.status() != 100) {
+                return Optional.of(first);
+            }
+            connection.send(manner.framedBody(request.form()));
+        } else {
+            connection.send(head + manner.framedBody(request.form()));
+        }
+        return Optional.empty();
+    }
+
+    private Answer finish(WireClient connection, String method, Optional<WireClient.Head> early) {
         try {
-            Reply reply = connection.receive();
-            Answer answer = Answer.of(reply, reply.text());
-            if (reply.reusable()) {
+            WireClient.Head head = early.isPresent() ? early.get() : connection.head();
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            connection.copyBody(method, head, body);
+            // One character for each byte, so that no difference is lost.
+            Answer answer = Answer.of(head, body.toString(StandardCharsets.ISO_8859_1));
+            // After an early response, the announced request body is still missing.
+            if (early.isEmpty() && head.keepsAlive(method)) {
                 idle = connection;
             } else {
                 connection.close();
@@ -60,11 +94,11 @@ final class Server implements AutoCloseable {
 
     /// Opens a watch, and returns after the response headers.
     OpenWatch open(Step.Request request) throws IOException {
-        Connection connection = Connection.open(base);
-        connection.send(request);
-        Reply reply = connection.receive();
-        connection.beHeld();
-        return OpenWatch.of(reply, connection);
+        WireClient connection = connect();
+        Optional<WireClient.Head> early = write(connection, request);
+        WireClient.Head head = early.isPresent() ? early.get() : connection.head();
+        connection.removeTimeout();
+        return OpenWatch.of(request.method(), head, connection);
     }
 
     /// The root without its children.

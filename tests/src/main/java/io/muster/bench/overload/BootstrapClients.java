@@ -1,10 +1,14 @@
 package io.muster.bench.overload;
 
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +28,16 @@ record BootstrapClients(URI service, String addresses) {
     /// @param latencies of all answers; for a waiting node it starts at the registration
     /// @param registered the paths of acknowledged registrations
     record Result(Latencies latencies, List<String> registered) {}
+
+    /// Creates a token, and returns its path.
+    static String newToken(WireClient client) throws IOException {
+        String url = client.exchange("GET", "/new?size=3").required().body();
+        return url.substring(url.lastIndexOf('/'));
+    }
+
+    static WireClient.Answer put(WireClient client, String path, String value) throws IOException {
+        return client.exchange("PUT", path, "value=" + URLEncoder.encode(value, StandardCharsets.UTF_8));
+    }
 
     /// Runs the clients for some time.
     ///
@@ -51,22 +65,22 @@ record BootstrapClients(URI service, String addresses) {
         List<Duration> took = new ArrayList<>();
         List<String> registered = new ArrayList<>();
         long begun = System.nanoTime();
-        try (DiscoveryConnection registering = new DiscoveryConnection(service, own);
-                DiscoveryConnection waiting = new DiscoveryConnection(service, own)) {
+        try (WireClient registering = WireClient.from(own, service);
+                WireClient waiting = WireClient.from(own, service)) {
             for (long step = 0; System.nanoTime() - begun < time.toNanos(); step++) {
                 long due = begun + step * PACE.toNanos();
                 Latencies.awaitDue(due);
-                String url = registering.get("/new?size=2").required().body();
+                String url =
+                        registering.exchange("GET", "/new?size=2").required().body();
                 took.add(Duration.ofNanos(System.nanoTime() - due));
                 String token = url.substring(url.lastIndexOf('/'));
                 // This gets the event in either order of the watch and the registration.
-                waiting.send("GET", token + "?wait=true&recursive=true&waitIndex=1", "", "");
+                waiting.sendGet(token + "?wait=true&recursive=true&waitIndex=1", Map.of());
                 long asked = System.nanoTime();
-                registering
-                        .put(token + "/a1?prevExist=false", "n1=http://10.0.0.1:2380")
+                put(registering, token + "/a1?prevExist=false", "n1=http://10.0.0.1:2380")
                         .required();
                 took.add(Duration.ofNanos(System.nanoTime() - asked));
-                waiting.answer().required();
+                waiting.answer("GET").required();
                 took.add(Duration.ofNanos(System.nanoTime() - asked));
                 registered.add(token + "/a1");
             }

@@ -4,6 +4,7 @@ import io.muster.bench.Image;
 import io.muster.bench.ServerProcess;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -38,8 +39,8 @@ record CappedService(ServerProcess process, URI url) implements AutoCloseable {
         try {
             Eventually.await("the discovery service", START_LIMIT, () -> {
                 process.requireAlive();
-                try (DiscoveryConnection caller = new DiscoveryConnection(url, "127.0.0.1")) {
-                    return caller.get("/health").ok();
+                try (WireClient caller = WireClient.from("127.0.0.1", url)) {
+                    return caller.exchange("GET", "/health").ok();
                 }
             });
             return service;

@@ -1,6 +1,7 @@
 package io.muster.bench.overload;
 
 import io.muster.bench.Directories;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /// The overload test of a discovery service. It measures normal clients during floods, and checks that no
@@ -50,14 +52,14 @@ final class DiscoveryOverload {
         try (CappedService service = CappedService.start(folder)) {
             out.println("discovery service, " + CappedService.OPTIONS);
             String token;
-            try (DiscoveryConnection first = new DiscoveryConnection(service.url(), "127.2.1.3")) {
-                token = first.newToken();
+            try (WireClient first = WireClient.from("127.2.1.3", service.url())) {
+                token = BootstrapClients.newToken(first);
             }
-            List<DiscoveryConnection> waiting = new ArrayList<>();
+            List<WireClient> waiting = new ArrayList<>();
             try {
                 for (int i = 0; i < WAITING; i++) {
-                    DiscoveryConnection caller = new DiscoveryConnection(service.url(), "127.2.0." + (i + 1));
-                    caller.send("GET", token + "?wait=true&recursive=true&waitIndex=1", "", "");
+                    WireClient caller = WireClient.from("127.2.0." + (i + 1), service.url());
+                    caller.sendGet(token + "?wait=true&recursive=true&waitIndex=1", Map.of());
                     waiting.add(caller);
                 }
                 List<String> registered = new ArrayList<>();
@@ -69,10 +71,11 @@ final class DiscoveryOverload {
                 flood("bodies of 50 MB", service, quiet, registered, common(FloodKind.BODIES, 16));
                 flood("seekers of tokens", service, quiet, registered, own(SeekerFlood.Kind.NEW_TOKENS, 2_000));
                 flood("waits", service, quiet, registered, own(SeekerFlood.Kind.WAITS, 10_000));
-                try (DiscoveryConnection last = new DiscoveryConnection(service.url(), "127.2.1.1")) {
-                    last.put(token + "/a1", "n1=http://10.0.0.1:2380").required();
-                    for (DiscoveryConnection each : waiting) {
-                        each.answer().required();
+                try (WireClient last = WireClient.from("127.2.1.1", service.url())) {
+                    BootstrapClients.put(last, token + "/a1", "n1=http://10.0.0.1:2380")
+                            .required();
+                    for (WireClient each : waiting) {
+                        each.answer("GET").required();
                     }
                 }
                 requireAll(registered, service);
@@ -81,7 +84,7 @@ final class DiscoveryOverload {
                 out.println(service.memory());
                 out.println("refused, by limit: " + refusals(service));
             } finally {
-                for (DiscoveryConnection caller : waiting) {
+                for (WireClient caller : waiting) {
                     caller.close();
                 }
             }
@@ -91,10 +94,9 @@ final class DiscoveryOverload {
     // The addresses change, since each has a limit of requests a second.
     private static void requireAll(List<String> paths, CappedService service) throws IOException {
         for (int from = 0; from < paths.size(); from += PATHS_EACH) {
-            try (DiscoveryConnection reader =
-                    new DiscoveryConnection(service.url(), "127.2.2." + (1 + from / PATHS_EACH))) {
+            try (WireClient reader = WireClient.from("127.2.2." + (1 + from / PATHS_EACH), service.url())) {
                 for (String path : paths.subList(from, Math.min(paths.size(), from + PATHS_EACH))) {
-                    reader.get(path).required();
+                    reader.exchange("GET", path).required();
                 }
             }
         }
@@ -126,8 +128,8 @@ final class DiscoveryOverload {
     }
 
     private static String refusals(CappedService service) throws IOException {
-        try (DiscoveryConnection caller = new DiscoveryConnection(service.url(), "127.2.1.2")) {
-            return caller.get("/metrics")
+        try (WireClient caller = WireClient.from("127.2.1.2", service.url())) {
+            return caller.exchange("GET", "/metrics")
                     .body()
                     .lines()
                     .filter(line -> line.matches("muster_(limit_refused|discovery_refused_requests)_total.*"))

@@ -1,5 +1,6 @@
 package io.muster.bench.overload;
 
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayDeque;
@@ -25,7 +26,7 @@ final class FillingClient {
     private final URI service;
     private final Random random;
     private final List<Kept> kept = new ArrayList<>();
-    private final Deque<DiscoveryConnection> waiting = new ArrayDeque<>();
+    private final Deque<WireClient> waiting = new ArrayDeque<>();
     private final LongAdder refused;
 
     /// The acknowledged content of one token.
@@ -46,13 +47,13 @@ final class FillingClient {
     void fill(long endNanos) throws IOException {
         for (int address = 0; System.nanoTime() < endNanos; address++) {
             String from = "127." + (10 + number) + "." + address / 250 + "." + (1 + address % 250);
-            try (DiscoveryConnection caller = new DiscoveryConnection(service, from)) {
+            try (WireClient caller = WireClient.from(from, service)) {
                 for (int step = 0; step < STEPS_AN_ADDRESS && System.nanoTime() < endNanos; step++) {
                     step(caller, from);
                 }
             }
         }
-        for (DiscoveryConnection caller : waiting) {
+        for (WireClient caller : waiting) {
             caller.close();
         }
     }
@@ -63,7 +64,7 @@ final class FillingClient {
     /// @throws IllegalStateException naming missing content
     long check(URI service) throws IOException {
         long found = 0;
-        try (DiscoveryConnection caller = new DiscoveryConnection(service, "127.9.0." + (1 + number))) {
+        try (WireClient caller = WireClient.from("127.9.0." + (1 + number), service)) {
             for (Kept token : kept) {
                 String listing = asked(caller, token.path());
                 for (Map.Entry<String, String> founder : token.founders().entrySet()) {
@@ -79,11 +80,11 @@ final class FillingClient {
         return found;
     }
 
-    private void step(DiscoveryConnection caller, String from) throws IOException {
+    private void step(WireClient caller, String from) throws IOException {
         int chance = random.nextInt(100);
         if (kept.isEmpty() || chance < 15) {
             int size = random.nextInt(20) == 0 ? 100 : 1 + random.nextInt(9);
-            DiscoveryConnection.Answer answer = counted(caller.get("/new?size=" + size));
+            WireClient.Answer answer = counted(caller.exchange("GET", "/new?size=" + size));
             if (answer.ok()) {
                 String path = answer.body().substring(answer.body().lastIndexOf('/'));
                 kept.add(new Kept(path, size, new LinkedHashMap<>(), new LinkedHashMap<>()));
@@ -98,14 +99,13 @@ final class FillingClient {
         } else if (chance < 85) {
             await(from, token);
         } else if (chance < 90) {
-            caller.send("PUT", token.path() + "/large", "", "value=" + "v".repeat(random.nextInt(64_000)));
-            counted(caller.answer());
+            counted(caller.exchange("PUT", token.path() + "/large", "value=" + "v".repeat(random.nextInt(64_000))));
         } else {
-            counted(caller.get(token.path() + (random.nextBoolean() ? "" : "/_status")));
+            counted(caller.exchange("GET", token.path() + (random.nextBoolean() ? "" : "/_status")));
         }
     }
 
-    private void register(DiscoveryConnection caller, Kept token) throws IOException {
+    private void register(WireClient caller, Kept token) throws IOException {
         String id = "%016x".formatted(random.nextLong()).repeat(random.nextInt(10) == 0 ? 15 : 1);
         StringBuilder value = new StringBuilder();
         int length = random.nextInt(4) == 0 ? random.nextInt(VALUE_CHARS_MAX) : 1;
@@ -114,38 +114,38 @@ final class FillingClient {
                     .append("n" + id.hashCode() + "=http://h" + id.hashCode() + "-" + url + ":1");
         }
         boolean founder = token.founders().size() < token.size();
-        if (counted(caller.put(token.path() + "/" + id + "?prevExist=false", value.toString()))
+        if (counted(BootstrapClients.put(caller, token.path() + "/" + id + "?prevExist=false", value.toString()))
                         .ok()
                 && founder) {
             token.founders().put(id, value.toString());
         }
     }
 
-    private void report(DiscoveryConnection caller, Kept token) throws IOException {
+    private void report(WireClient caller, Kept token) throws IOException {
         if (token.founders().isEmpty()) {
             return;
         }
         String id = token.founders().keySet().iterator().next();
         String text = String.valueOf("x\"\u001b\u00e9\u20ac".charAt(random.nextInt(5)))
                 .repeat(1 + random.nextInt(REPORT_CHARS_MAX) / 2);
-        caller.send("PUT", token.path() + "/_report/" + id, "", text);
-        if (counted(caller.answer()).ok()) {
+        if (counted(caller.exchange("PUT", token.path() + "/_report/" + id, text))
+                .ok()) {
             token.reports().put(id, text);
         }
     }
 
     // Opens a watch with the largest allowed head. The oldest watch ends when there are enough.
     private void await(String from, Kept token) throws IOException {
-        DiscoveryConnection caller = new DiscoveryConnection(service, from);
+        WireClient caller = WireClient.from(from, service);
         waiting.add(caller);
-        String head = "X-Large: " + "h".repeat(random.nextInt(HEAD_CHARS_MAX)) + "\r\n";
-        caller.send("GET", token.path() + "?wait=true&recursive=true", head, "");
+        Map<String, String> headers = Map.of("X-Large", "h".repeat(random.nextInt(HEAD_CHARS_MAX)));
+        caller.sendGet(token.path() + "?wait=true&recursive=true", headers);
         if (waiting.size() > WAITS) {
             waiting.remove().close();
         }
     }
 
-    private DiscoveryConnection.Answer counted(DiscoveryConnection.Answer answer) {
+    private WireClient.Answer counted(WireClient.Answer answer) {
         if (!answer.ok()) {
             refused.increment();
         }
@@ -153,9 +153,9 @@ final class FillingClient {
     }
 
     // The check sends requests as fast as allowed, and waits after each rejection.
-    private static String asked(DiscoveryConnection caller, String path) throws IOException {
+    private static String asked(WireClient caller, String path) throws IOException {
         while (true) {
-            DiscoveryConnection.Answer answer = caller.get(path);
+            WireClient.Answer answer = caller.exchange("GET", path);
             if (answer.status() != 429) {
                 return answer.required().body();
             }

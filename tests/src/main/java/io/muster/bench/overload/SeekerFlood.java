@@ -1,5 +1,6 @@
 package io.muster.bench.overload;
 
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -30,8 +31,8 @@ public final class SeekerFlood {
     private SeekerFlood(URI service, Kind kind) throws IOException {
         this.service = service;
         this.kind = kind;
-        try (DiscoveryConnection caller = new DiscoveryConnection(service, "127.4.0.1")) {
-            this.token = caller.newToken();
+        try (WireClient caller = WireClient.from("127.4.0.1", service)) {
+            this.token = BootstrapClients.newToken(caller);
         }
     }
 
@@ -55,8 +56,8 @@ public final class SeekerFlood {
 
     private void ask(String from) {
         while (true) {
-            try (DiscoveryConnection caller = new DiscoveryConnection(service, from)) {
-                DiscoveryConnection.Answer answer = once(caller);
+            try (WireClient caller = WireClient.from(from, service)) {
+                WireClient.Answer answer = once(caller);
                 while (answer.ok()) {
                     served.increment();
                     answer = once(caller);
@@ -73,10 +74,13 @@ public final class SeekerFlood {
         }
     }
 
-    private DiscoveryConnection.Answer once(DiscoveryConnection caller) throws IOException {
+    private WireClient.Answer once(WireClient caller) throws IOException {
         return switch (kind) {
-            case NEW_TOKENS -> caller.get("/new");
-            case WAITS -> caller.waitFor(token + "?wait=true&recursive=true");
+            case NEW_TOKENS -> caller.exchange("GET", "/new");
+            case WAITS -> {
+                caller.removeTimeout();
+                yield caller.exchange("GET", token + "?wait=true&recursive=true");
+            }
         };
     }
 }

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.api.v2.WireClient.Answer;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.MembersJson;
 import io.muster.member.TestCluster;
 import io.muster.member.cluster.MemberIds;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.WireClient;
+import io.muster.testing.WireClient.Answer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.http.server.ClientLimits;
 import io.muster.keyspace.fixture.ManualClock;
 import io.muster.testing.Eventually;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,7 +1,8 @@
 package io.muster.api.v2;
 
-import io.muster.api.v2.WireClient.Answer;
-import io.muster.api.v2.WireClient.Head;
+import io.muster.testing.WireClient;
+import io.muster.testing.WireClient.Answer;
+import io.muster.testing.WireClient.Head;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

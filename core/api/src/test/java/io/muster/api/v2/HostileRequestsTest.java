@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.fixture.CapturedErrors;
 import io.muster.keyspace.fixture.HostileClient;
 import io.muster.keyspace.fixture.Mutator;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

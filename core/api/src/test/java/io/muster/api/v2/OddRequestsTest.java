@@ -3,8 +3,9 @@ package io.muster.api.v2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.api.v2.WireClient.Answer;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.testing.WireClient;
+import io.muster.testing.WireClient.Answer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.http.server.ClientLimits;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.testing.WireClient;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -10,8 +10,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.muster.api.Dialect;
-import io.muster.api.v2.WireClient.Answer;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.testing.WireClient;
+import io.muster.testing.WireClient.Answer;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +103,7 @@ final class RecordedCase implements AutoCloseable {
         String method = step.path("do").asText("GET");
         if (step.has("raw")) {
             try (WireClient client = new WireClient(server.uri(""))) {
-                client.send(template.fill(step.get("raw").asText()));
+                client.send(template.fill(step.get("raw").asText()).getBytes(StandardCharsets.UTF_8));
                 return client.answer("GET");
             }
         }

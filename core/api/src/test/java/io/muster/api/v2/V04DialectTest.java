@@ -4,8 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.api.Dialect;
-import io.muster.api.v2.WireClient.Answer;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.testing.WireClient;
+import io.muster.testing.WireClient.Answer;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
