@@ -8,9 +8,12 @@ import io.muster.client.Endpoint;
 import io.muster.client.TlsOptions;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.TcpRelay;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -290,7 +293,7 @@ class V3CommandsTest {
 
     @Test
     void writeIsNotRepeatedAfterItsConnectionBreaks() throws Exception {
-        try (var relay = new BreakingRelay(member.url(), "unanswered");
+        try (var relay = relay().muteAfter("unanswered");
                 var put = new BackgroundCommand(
                         member.env(), "put once unanswered --endpoints " + relay.url() + "," + member.url())) {
             Eventually.await("the write", () -> !member.ok("get once").isEmpty());
@@ -307,7 +310,7 @@ class V3CommandsTest {
     @Test
     void readAndUnsentWriteGoToTheNextEndpoint() throws Exception {
         assertEquals("OK\n", member.ok("put again 1 --endpoints 127.0.0.1:" + Ports.free() + "," + member.url()));
-        try (var relay = new BreakingRelay(member.url(), "again");
+        try (var relay = relay().muteAfter("again");
                 var get = new BackgroundCommand(
                         member.env(), "get again --endpoints " + relay.url() + "," + member.url())) {
             Eventually.await("the read", relay::isMuted);
@@ -320,7 +323,7 @@ class V3CommandsTest {
     @Test
     void watchResumesWithoutGapOrRepetition() throws Exception {
         String line = "watch resumed --rev " + (member.revision() + 1) + " --endpoints ";
-        try (var relay = new BreakingRelay(member.url(), "never sent");
+        try (var relay = relay();
                 var watch = new BackgroundCommand(member.env(), line + relay.url() + "," + member.url())) {
             member.ok("put resumed 1");
             watch.awaitOutput("1\n");
@@ -332,6 +335,10 @@ class V3CommandsTest {
 
             assertEquals("PUT\nresumed\n1\nPUT\nresumed\n2\nPUT\nresumed\n3\n", watch.out());
         }
+    }
+
+    private TcpRelay relay() throws IOException {
+        return new TcpRelay(0, URI.create(member.url()).getPort());
     }
 
     private List<String> keys(String prefix) {

@@ -16,6 +16,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.lite.ProtoLiteUtils;
 import io.grpc.stub.ClientCalls;
 import io.muster.keyspace.fixture.TestAuthority;
+import io.muster.testing.TcpRelay;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ class TransportTest {
     private Path directory;
 
     private TestPort port;
-    private ChoppingRelay relay;
+    private TcpRelay relay;
     private final List<ManagedChannel> channels = new ArrayList<>();
 
     TransportTest(long seed, boolean tls) {
@@ -67,7 +68,8 @@ class TransportTest {
     @BeforeEach
     void start() throws Exception {
         port = new TestPort(8 << 20, Duration.ofHours(1), tls ? CA.issue("server", "EC") : null);
-        relay = new ChoppingRelay(port.address(), seed);
+        relay = new TcpRelay(0, port.address().getPort());
+        relay.chop(seed, TestPort.SOCKET_BYTES);
     }
 
     @AfterEach

@@ -10,6 +10,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.TestCluster;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.TcpRelay;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -48,7 +49,7 @@ class SilentLossTest {
         try (PeerLinks ann = peers(ANN, annAt)) {
             assertEquals(0, activePeers());
             try (PeerLinks _ = peers(BEN, benAt);
-                    SilentRelay relay = new SilentRelay(wayToBen, benAt)) {
+                    TcpRelay relay = new TcpRelay(wayToBen.getPort(), benAt.getPort())) {
                 TestCluster.eventually("a frame", () -> isHeardFrom(ann, 0));
                 assertEquals(1, activePeers());
                 relay.cut();
