@@ -15,8 +15,6 @@ import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.testing.Ports;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -124,10 +122,10 @@ class BootstrapTest {
     void waitGoesOnWhenTheServiceComesBackFromAKill(@TempDir Path dataDir) throws Exception {
         CompletableFuture<Void> waiting = new CompletableFuture<>();
         CompletableFuture<Void> gone = new CompletableFuture<>();
-        CompletableFuture<ServerProcess> returned = new CompletableFuture<>();
+        CompletableFuture<RunningDiscovery> returned = new CompletableFuture<>();
         String token;
         CompletableFuture<JoinResult> first;
-        try (ServerProcess before = ServerProcess.start(dataDir, "--addr", "127.0.0.1:" + Ports.free())) {
+        try (RunningDiscovery before = RunningDiscovery.start(dataDir, "--addr", "127.0.0.1:" + Ports.free())) {
             token = newToken(before.url(), 2);
             Sleeper restart = _ -> {
                 gone.join();
@@ -142,7 +140,7 @@ class BootstrapTest {
         }
         gone.complete(null);
 
-        try (ServerProcess _ = returned.get(60, TimeUnit.SECONDS)) {
+        try (RunningDiscovery _ = returned.get(60, TimeUnit.SECONDS)) {
             CompletableFuture<JoinResult> second = member(token, "n2", 2);
 
             JoinResult joined = first.get(60, TimeUnit.SECONDS);
@@ -158,12 +156,8 @@ class BootstrapTest {
         return new String(http.send(request).body(), StandardCharsets.UTF_8);
     }
 
-    private static ServerProcess restarted(int port, Path dataDir) {
-        try {
-            return ServerProcess.start(dataDir, "--addr", "127.0.0.1:" + port);
-        } catch (IOException e) {
-            throw new UncheckedIOException("the service cannot come back", e);
-        }
+    private static RunningDiscovery restarted(int port, Path dataDir) {
+        return RunningDiscovery.start(dataDir, "--addr", "127.0.0.1:" + port);
     }
 
     private CompletableFuture<JoinResult> member(String token, String name, int number) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.host.process.StartFailure;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
@@ -42,12 +43,12 @@ class DiscoveryProcessTest {
     @Test
     void tokenOutlivesAKilledServer() throws Exception {
         String path;
-        try (ServerProcess server = ServerProcess.start(directory.resolve("data"), "--addr", "127.0.0.1:0")) {
+        try (RunningDiscovery server = RunningDiscovery.start(directory, "--addr", "127.0.0.1:0")) {
             String token = get(server.url() + "/new?size=5").body();
             path = token.substring(token.lastIndexOf('/'));
         }
 
-        try (ServerProcess again = ServerProcess.start(directory.resolve("data"), "--addr", "127.0.0.1:0")) {
+        try (RunningDiscovery again = RunningDiscovery.start(directory, "--addr", "127.0.0.1:0")) {
             HttpResponse<String> size = get(again.url() + path + "/_config/size");
 
             assertTrue(size.body().contains("\"value\":\"5\""), size.body());
@@ -60,7 +61,7 @@ class DiscoveryProcessTest {
     void portIsClosedUntilTheTokensAreThere() throws Exception {
         Path data = directory.resolve("data");
         int port = Ports.free();
-        try (ServerProcess server = ServerProcess.start(data, "--addr", "127.0.0.1:" + port)) {
+        try (RunningDiscovery server = RunningDiscovery.start(directory, "--addr", "127.0.0.1:" + port)) {
             assertEquals(port, server.port());
         }
         // A reader of this pipe waits until the test writes to it.
@@ -70,13 +71,13 @@ class DiscoveryProcessTest {
         assertEquals(
                 0, new ProcessBuilder("mkfifo", identity.toString()).start().waitFor());
         try (ExecutorService starting = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<ServerProcess> start =
-                    starting.submit(() -> ServerProcess.start(data, "--addr", "127.0.0.1:" + port));
+            Future<RunningDiscovery> start =
+                    starting.submit(() -> RunningDiscovery.start(directory, "--addr", "127.0.0.1:" + port));
             try (OutputStream read = Files.newOutputStream(identity)) {
                 assertThrows(ConnectException.class, () -> new Socket(InetAddress.getLoopbackAddress(), port).close());
                 read.write(content);
             }
-            try (ServerProcess server = start.get()) {
+            try (RunningDiscovery server = start.get()) {
                 assertEquals("OK", get(server.url() + "/health").body());
             }
         }
@@ -84,14 +85,14 @@ class DiscoveryProcessTest {
 
     @Test
     void terminationEndsWaitsAndTheProcessInTime() throws Exception {
-        try (ServerProcess server = ServerProcess.start(directory.resolve("data"), "--addr", "127.0.0.1:0")) {
+        try (RunningDiscovery server = RunningDiscovery.start(directory, "--addr", "127.0.0.1:0")) {
             String token = get(server.url() + "/new").body();
             String path = token.substring(token.lastIndexOf('/'));
             try (HeldAnswer held = HeldAnswer.begin(server.port(), path + "?wait=true&recursive=true")) {
-                server.process().destroy();
+                server.process().terminate();
 
                 assertEquals("null", held.nextLine());
-                assertEquals(0, server.exitCode(10));
+                assertEquals(0, server.process().exitCode(ServerProcess.STOP_LIMIT));
             }
         }
     }
@@ -99,7 +100,7 @@ class DiscoveryProcessTest {
     @Test
     void dataDirectoryInUseIsRefusedInOneLine() throws Exception {
         Path data = directory.resolve("data");
-        try (ServerProcess server = ServerProcess.start(data, "--addr", "127.0.0.1:0")) {
+        try (RunningDiscovery server = RunningDiscovery.start(directory, "--addr", "127.0.0.1:0")) {
             StartFailure failure =
                     assertThrows(StartFailure.class, () -> LocalService.start("--data-dir", data.toString()));
 
@@ -112,9 +113,10 @@ class DiscoveryProcessTest {
 
     @Test
     void unknownFlagEndsWithTheListOfFlags() throws Exception {
-        try (ServerProcess server = ServerProcess.start(directory.resolve("data"), "--bogus")) {
-            assertEquals(2, server.exitCode(10));
-            assertEquals("unknown flag: --bogus", server.lines().getFirst());
+        try (ServerProcess server = RunningDiscovery.launch(directory, "--bogus")) {
+            assertEquals(2, server.exitCode(ServerProcess.STOP_LIMIT));
+            assertEquals(
+                    "unknown flag: --bogus", server.output().lines().findFirst().orElseThrow());
         }
     }
 

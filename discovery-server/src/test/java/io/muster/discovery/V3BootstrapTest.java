@@ -3,7 +3,6 @@ package io.muster.discovery;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
@@ -89,7 +88,7 @@ class V3BootstrapTest {
     @Test
     void noListDiffersWhenTheServiceIsKilledInBetween() throws Exception {
         int port = Ports.free();
-        ServerProcess service = start(port);
+        RunningDiscovery service = start(port);
         String base = service.url();
         try (ExecutorService threeAtATime = Executors.newFixedThreadPool(3)) {
             List<Future<Set<String>>> bootstraps = new ArrayList<>();
@@ -113,11 +112,9 @@ class V3BootstrapTest {
         }
     }
 
-    private ServerProcess start(int port) throws Exception {
-        ServerProcess started =
-                ServerProcess.start(data, "--addr", "127.0.0.1:" + port, "--max-new-tokens", "0", "--rate-limit", "0");
-        assertTrue(!started.url().isEmpty(), started.lines().toString());
-        return started;
+    private RunningDiscovery start(int port) {
+        return RunningDiscovery.start(
+                data, "--addr", "127.0.0.1:" + port, "--max-new-tokens", "0", "--rate-limit", "0");
     }
 
     private static Set<String> bootstrap(int port, String token) {

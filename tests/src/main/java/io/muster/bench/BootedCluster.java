@@ -1,6 +1,7 @@
 package io.muster.bench;
 
 import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.common.admission.Audience;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.ServerProcess;
 import io.muster.testing.TestJvm;
 import io.muster.testing.WireClient;
 import java.io.EOFException;

@@ -1,9 +1,9 @@
 package io.muster.dist;
 
-import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

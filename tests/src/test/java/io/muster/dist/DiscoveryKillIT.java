@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
@@ -15,6 +14,7 @@ import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

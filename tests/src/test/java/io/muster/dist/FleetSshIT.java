@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
@@ -17,6 +16,7 @@ import io.muster.keyspace.Key;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

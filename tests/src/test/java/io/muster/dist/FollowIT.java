@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

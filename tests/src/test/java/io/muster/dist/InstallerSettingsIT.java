@@ -3,7 +3,6 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import io.muster.dist.Installer.Node;
@@ -15,6 +14,7 @@ import io.muster.keyspace.fixture.TlsProbe;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.common.tls.TlsFiles;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.keyspace.fixture.TestAuthority.Identity;
 import io.muster.keyspace.fixture.TlsProbe;
 import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.net.URI;

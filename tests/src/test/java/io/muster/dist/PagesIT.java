@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.Prerequisites;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

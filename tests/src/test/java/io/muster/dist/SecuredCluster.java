@@ -1,12 +1,12 @@
 package io.muster.dist;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.URI;

@@ -3,9 +3,9 @@ package io.muster.dist;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

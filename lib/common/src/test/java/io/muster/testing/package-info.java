@@ -1,5 +1,5 @@
 /// Test fixtures for all modules. The demo, the fuzzer and the benchmarks run without JUnit, so `Ports`,
-/// `Eventually` and `WireClient` must not depend on it.
+/// `Eventually`, `ServerProcess` and `WireClient` must not depend on it.
 @NullMarked
 package io.muster.testing;
 

@@ -2,9 +2,9 @@ package io.muster.bench.chaos;
 
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import io.muster.testing.TestJvm;
 import java.io.IOException;
 import java.io.UncheckedIOException;

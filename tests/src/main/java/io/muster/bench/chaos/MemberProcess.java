@@ -1,6 +1,6 @@
 package io.muster.bench.chaos;
 
-import io.muster.bench.ServerProcess;
+import io.muster.testing.ServerProcess;
 import java.time.Duration;
 import java.util.Optional;
 

@@ -2,11 +2,11 @@ package io.muster.bench.discovery;
 
 import io.muster.bench.Image;
 import io.muster.bench.RealEtcd;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,9 +1,9 @@
 package io.muster.bench.overload;
 
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import io.muster.testing.WireClient;
 import java.io.IOException;
 import java.net.URI;

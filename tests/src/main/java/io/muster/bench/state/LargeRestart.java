@@ -5,10 +5,10 @@ import static io.muster.bench.state.StateBench.require;
 
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.muster.bench.v3;
 
 import com.google.protobuf.Message;
-import io.muster.bench.ServerProcess;
 import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.StatusRequest;
 import io.muster.grpc.v3.StatusResponse;
 import io.muster.testing.Eventually;
+import io.muster.testing.ServerProcess;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.muster.bench.v3;
 
-import io.muster.bench.ServerProcess;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
 import io.muster.bench.table.Trial;
@@ -8,6 +7,7 @@ import io.muster.embedded.MusterCluster;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,6 @@ package io.muster.bench.v3;
 
 import com.google.protobuf.ByteString;
 import io.muster.bench.Directories;
-import io.muster.bench.ServerProcess;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
 import io.muster.bench.table.Trial;
@@ -15,6 +14,7 @@ import io.muster.grpc.v3.MemberRemoveRequest;
 import io.muster.grpc.v3.MemberRemoveResponse;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.muster.bench.fleet;
 
 import io.muster.bench.Image;
 import io.muster.bench.ProcessStats;
-import io.muster.bench.ServerProcess;
+import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

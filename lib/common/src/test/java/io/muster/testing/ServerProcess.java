@@ -1,6 +1,5 @@
-package io.muster.bench;
+package io.muster.testing;
 
-import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -82,6 +81,11 @@ public final class ServerProcess implements AutoCloseable {
         exitCode(STOP_LIMIT);
     }
 
+    /// Sends SIGTERM without waiting.
+    public void terminate() {
+        process.destroy();
+    }
+
     /// Stops the process with SIGTERM, and returns its exit code.
     public int stop() {
         return stop(STOP_LIMIT);
@@ -91,7 +95,7 @@ public final class ServerProcess implements AutoCloseable {
     ///
     /// @throws IllegalStateException when it has not ended within the limit
     public int stop(Duration limit) {
-        process.destroy();
+        terminate();
         return exitCode(limit);
     }
 
