@@ -150,9 +150,15 @@ class SlowWatchTest {
                 .skip();
         member.readersPaused = false;
         member.run();
-        List<Long> ids =
-                watching.stream.drain().stream().map(WatchResponse::getWatchId).toList();
-        assertTrue(ids.indexOf(1L) <= 2, ids::toString);
+        List<WatchResponse> responses = watching.stream.drain();
+        for (long id : List.of(0L, 1L)) {
+            List<WatchResponse> own =
+                    responses.stream().filter(each -> each.getWatchId() == id).toList();
+            assertEquals(between(2, 31), revisions(own), "watch " + id);
+        }
+        List<Long> ids = responses.stream().map(WatchResponse::getWatchId).toList();
+        assertTrue(ids.indexOf(1L) <= 2 && ids.indexOf(1L) < ids.lastIndexOf(0L), ids::toString);
+        assertTrue(ids.indexOf(0L) < ids.lastIndexOf(1L), ids::toString);
     }
 
     @Test
