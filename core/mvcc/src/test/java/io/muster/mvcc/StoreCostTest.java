@@ -18,6 +18,8 @@ import io.muster.grpc.v3.RangeRequest.SortTarget;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Table;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -210,9 +212,22 @@ class StoreCostTest {
         do {
             assertBetween(0, 6, rounds++);
             driver.fill("k", KEYS, "1");
-            driver.apply(delete("k", "l"), put("a", ""));
+            driver.apply(delete("k", "l"), put("a", "1"));
             driver.apply(compact(driver.revision()));
         } while (driver.store.purge());
+        assertEquals(1, rows(Table.VALUES), "the newest value of a");
+        assertEquals(1, rows(Table.REVISIONS), "the compaction revision");
+        assertEquals(0, rows(Table.VERSIONS));
+    }
+
+    private int rows(Table table) {
+        int rows = 0;
+        try (Cursor cursor = backend.scan(table, new byte[0], null)) {
+            while (cursor.next()) {
+                rows++;
+            }
+        }
+        return rows;
     }
 
     private void assertPurgeStep(int changes) {
