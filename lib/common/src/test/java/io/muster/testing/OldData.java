@@ -29,6 +29,11 @@ public final class OldData {
     /// The directory `restored`, which `snapshot restore` of etcd 3.4.23 wrote. It has 20 v3 keys.
     public static final String RESTORED = "etcd-3.4-restored.zip";
 
+    /// The directory `m` of etcd 3.6.14 after SIGTERM, with two snapshots and 11 keys at revision 15. Its member is
+    /// `one`. A learner was added and removed; a second one, which never started, was added and got a new peer URL.
+    /// The zeros at the end of the log are left out.
+    public static final String OF_ETCD_36 = "etcd-3.6.zip";
+
     /// What the releases d5bd19f and 94c3118f left of a member `old` with the user `alice`: `data` after SIGKILL,
     /// `backup` from `etcdctl backup`, `keys.db` from `/v2/snapshot`, and `listing.json`, their sorted listing of
     /// `/app`.

@@ -13,9 +13,11 @@ import com.google.protobuf.ByteString;
 import io.muster.grpc.log.StoredUser;
 import io.muster.grpc.v3.AuthUserAddRequest;
 import io.muster.grpc.v3.HashKVResponse;
+import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.StoredState;
 import io.muster.member.bolt.TextBuckets;
+import io.muster.mvcc.KvRequests;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -167,14 +170,40 @@ class V3ImportTest {
 
     @Test
     void etcd36HasItsMembersInTheFile() throws IOException {
-        // The members of etcd 3.4 are there too, in the same form.
-        String file = Files.readString(db, ISO_8859_1);
-        Files.writeString(db, file.replace("3.4.0", "3.6.0").replace("localhost:2380", "elsewhere:2380"), ISO_8859_1);
+        unpackEtcd36();
+        ClusterMembers listedByEtcd = ClusterMembers.of(
+                List.of(
+                        new MemberInfo(0xadd0bbb647737d66L, "", List.of("http://127.0.0.1:39975"), List.of(), true),
+                        new MemberInfo(
+                                0xb8f91b27ceeec9afL,
+                                "one",
+                                List.of("http://127.0.0.1:56007"),
+                                List.of("http://127.0.0.1:40329"))),
+                List.of(0x481015176423f681L));
+        assertEquals(listedByEtcd, DbHead.read(EtcdDirectory.list(data, null)).members());
+
+        Imported imported = takeOver();
+        assertEquals(
+                listedByEtcd,
+                StoredState.read(data, DataDir.inspect(data).orElseThrow()).members());
+        assertEquals(306, EtcdOrigin.saved(data).orElseThrow().version());
+        assertEquals(11, imported.state.keys());
+        assertEquals(
+                2457354011L,
+                Integer.toUnsignedLong(KvRequests.ok(imported.history).getHash()));
+    }
+
+    /// etcd's log and snapshots have the same members as its file, so only a changed file shows which one is read.
+    @Test
+    void theFileOfEtcd36OverridesItsSnapshots() throws IOException {
+        unpackEtcd36();
+        Files.writeString(db, Files.readString(db, ISO_8859_1).replace(":39975", ":12345"), ISO_8859_1);
         prepare();
         assertEquals(
-                List.of("http://elsewhere:2380"),
-                DataDir.inspect(data).orElseThrow().members().getFirst().peerUrls());
-        assertEquals(306, EtcdOrigin.saved(data).orElseThrow().version());
+                Set.of(List.of("http://127.0.0.1:12345"), List.of("http://127.0.0.1:56007")),
+                DataDir.inspect(data).orElseThrow().members().stream()
+                        .map(MemberInfo::peerUrls)
+                        .collect(Collectors.toSet()));
     }
 
     @Test
@@ -218,6 +247,12 @@ class V3ImportTest {
                 .save(data.resolve(LOG));
         new WalReader(log).readOn(List.of(data.resolve(LOG)), false);
         assertTrue(log.hasSnapshot());
+    }
+
+    private void unpackEtcd36() throws IOException {
+        OldData.unpack(OldData.OF_ETCD_36, root.resolve("3.6"));
+        data = root.resolve("3.6/m");
+        db = data.resolve("member/snap/db");
     }
 
     private static LogWriter founded(long member) {
