@@ -27,7 +27,7 @@ public final class WireClient implements AutoCloseable {
     private static final int BUFFER_BYTES = 1 << 10;
 
     private final Socket socket = new Socket();
-    private final InputStream in;
+    private final Input in;
 
     /// The status line and header lines of a response.
     public record Head(String version, int status, List<String> lines) {
@@ -96,7 +96,7 @@ public final class WireClient implements AutoCloseable {
             socket.connect(new InetSocketAddress(server.getHost(), server.getPort()), (int) timeout.toMillis());
             socket.setTcpNoDelay(true);
             socket.setSoTimeout((int) timeout.toMillis());
-            in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
+            in = new Input(socket.getInputStream());
         } catch (IOException e) {
             socket.close();
             throw e;
@@ -181,13 +181,13 @@ public final class WireClient implements AutoCloseable {
 
     /// Reads the next head, which may be a `100 Continue`.
     public Head anyHead() throws IOException {
-        String first = line();
+        String first = in.line();
         String[] words = first.split(" ", 3);
         if (words.length < 2 || !words[0].startsWith("HTTP/1.") || !isStatus(words[1])) {
             throw new IOException("malformed status line: " + first);
         }
         List<String> lines = new ArrayList<>();
-        for (String line = line(); !line.isEmpty(); line = line()) {
+        for (String line = in.line(); !line.isEmpty(); line = in.line()) {
             if (line.indexOf(':') < 0) {
                 throw new IOException("malformed header: " + line);
             }
@@ -257,11 +257,11 @@ public final class WireClient implements AutoCloseable {
 
     /// Returns false after the last chunk and its trailers.
     private boolean copyChunk(OutputStream to) throws IOException {
-        long size = Long.parseLong(line().split(";", 2)[0].strip(), 16);
+        long size = Long.parseLong(in.line().split(";", 2)[0].strip(), 16);
         copy(size, to);
-        String end = line();
+        String end = in.line();
         while (size == 0 && !end.isEmpty()) {
-            end = line();
+            end = in.line();
         }
         return size > 0;
     }
@@ -278,16 +278,29 @@ public final class WireClient implements AutoCloseable {
         }
     }
 
-    private String line() throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0) {
-                throw new EOFException("the server closed the connection after '" + line + "'");
-            }
-            if (b != '\r') {
-                line.append((char) b);
+    /// Finds line ends in the buffer, because reading byte by byte takes a lock each time.
+    private static final class Input extends BufferedInputStream {
+        Input(InputStream socket) {
+            super(socket, BUFFER_BYTES);
+        }
+
+        String line() throws IOException {
+            String line = "";
+            while (true) {
+                int start = pos;
+                while (pos < count && buf[pos] != '\r' && buf[pos] != '\n') {
+                    pos++;
+                }
+                line = line.concat(new String(buf, start, pos - start, ISO_8859_1));
+                int next = read();
+                if (next == '\n') {
+                    return line;
+                } else if (next < 0) {
+                    throw new EOFException("the server closed the connection after '" + line + "'");
+                } else if (next != '\r') {
+                    line += (char) next;
+                }
             }
         }
-        return line.toString();
     }
 }
