@@ -93,6 +93,8 @@
   </dependencies>
 
   <build>
+    <!-- without the version, so that ./muster cannot find the jar of an earlier release -->
+    <finalName>tests</finalName>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

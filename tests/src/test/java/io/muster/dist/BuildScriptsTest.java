@@ -70,6 +70,23 @@ class BuildScriptsTest {
     }
 
     @Test
+    void jobIgnoresTheJarsOfEarlierReleases() throws IOException {
+        Files.writeString(directory.resolve("dist/launch/find-jdk.sh"), "find_jdk() { echo jdk; }\n");
+        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
+        Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+        Path target = Files.createDirectories(directory.resolve("tests/target"));
+        Files.createFile(target.resolve("tests-0.1.0-SNAPSHOT.jar"));
+        Files.createFile(target.resolve("tests.jar"));
+        Files.createFile(
+                Files.createDirectories(directory.resolve("dist/target/muster")).resolve("built"));
+
+        Command demo = run("muster demo");
+
+        assertTrue(demo.output().contains("\n-cp\ntests/target/tests.jar:"), demo.toString());
+    }
+
+    @Test
     void switchWithValueIsRefused() {
         assertEquals(2, run("muster demo --check=flase").exitCode());
     }
