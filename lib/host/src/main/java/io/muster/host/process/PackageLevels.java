@@ -24,9 +24,9 @@ public record PackageLevels(@Nullable LogLevel all, Map<String, LogLevel> byPack
     private static final String ROOT = "io.muster.";
     private static final Map<String, List<String>> NAMES = new TreeMap<>(Map.ofEntries(
             Map.entry("etcdmain", List.of("keyspace.server")),
-            Map.entry("etcdserver", List.of("keyspace.server")),
-            Map.entry("etcdhttp", List.of("api", "http.server")),
-            Map.entry("http", List.of("api", "http.server")),
+            Map.entry("etcdserver", List.of("api.v3", "keyspace.server")),
+            Map.entry("etcdhttp", List.of("api", "api.v3.gateway", "http.server")),
+            Map.entry("http", List.of("api", "api.v3.gateway", "http.server")),
             Map.entry("raft", List.of("consensus", "member")),
             Map.entry("rafthttp", List.of("member.peer")),
             Map.entry("peer", List.of("member.peer")),

@@ -53,7 +53,7 @@ class PackageLevelsTest {
         PackageLevels.read("raft=WARNING,etcdhttp=DEBUG").levels().apply();
 
         assertFalse(logs.getLogger("io.muster.member.health.MemoryWatch").isInfoEnabled());
-        assertTrue(logs.getLogger("io.muster.api.v3.lease.LeaseExpiry").isDebugEnabled());
+        assertTrue(logs.getLogger("io.muster.api.keys.KeysHandler").isDebugEnabled());
         assertTrue(logs.getLogger("io.muster.membership.Other").isInfoEnabled());
     }
 
@@ -67,6 +67,17 @@ class PackageLevelsTest {
 
         PackageLevels.read("raft=DEBUG,*=ERROR").levels().apply();
         assertFalse(peer.isWarnEnabled());
+    }
+
+    @Test
+    void v3ServicesBelongToEtcdserver() {
+        Logger auth = logs.getLogger("io.muster.api.v3.auth.V3AuthService");
+
+        PackageLevels.read("etcdhttp=ERROR").levels().apply();
+        assertTrue(auth.isWarnEnabled());
+
+        PackageLevels.read("etcdserver=DEBUG").levels().apply();
+        assertTrue(auth.isDebugEnabled());
     }
 
     @Test
