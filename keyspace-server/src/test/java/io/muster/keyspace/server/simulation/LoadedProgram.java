@@ -6,8 +6,11 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
+import java.lang.classfile.MethodTransform;
 import java.lang.reflect.Method;
 import java.net.URL;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
@@ -76,12 +79,19 @@ final class LoadedProgram extends ClassLoader {
                 if (model.methods().stream().noneMatch(mutation::changes)) {
                     throw new IllegalStateException(name + " has no method " + mutation.method());
                 }
-                bytes = ClassFile.of()
-                        .transformClass(
-                                model, ClassTransform.transformingMethods(mutation::changes, mutation.change()));
+                bytes = transform(model, mutation, mutation.change());
+                if (Arrays.equals(
+                        bytes,
+                        transform(model, mutation, MethodTransform.transformingCode(CodeTransform.ACCEPT_ALL)))) {
+                    throw new IllegalStateException("a mutation changes nothing in " + name + "." + mutation.method());
+                }
             }
         }
         return defineClass(name, bytes, 0, bytes.length);
+    }
+
+    private static byte[] transform(ClassModel model, Mutation mutation, MethodTransform change) {
+        return ClassFile.of().transformClass(model, ClassTransform.transformingMethods(mutation::changes, change));
     }
 
     private byte[] bytes(String name) throws ClassNotFoundException {

@@ -33,8 +33,7 @@ final class PlantedV3Bugs {
                         "v3-reapplied-entries",
                         "After a restart, the store applies entries that it already has.",
                         Mutation.returns("member.v3.V3Data", "has", 0),
-                        Mutation.callIsZero("member.v3.V3Data", "apply", "previous"),
-                        Mutation.callIsZero("member.v3.V3Data", "apply", "appliedIndex")),
+                        Mutation.callIsZero("member.v3.V3Data", "apply", "previous")),
                 bug(
                         "v3-no-flush",
                         "The log is truncated before the store is flushed.",
