@@ -28,7 +28,6 @@ final class MemberErrors {
         };
     }
 
-    /// The barrier's key does not exist, so only a failure of the Raft group counts.
     static <T> Result<T> ofBarrier(Optional<Failure> failure, Supplier<T> success) {
         return failure.isPresent() ? error(failure.get()).result() : Result.of(success.get());
     }
