@@ -84,7 +84,7 @@ class PowerLossTest {
     }
 
     /// One member goes down and comes back while the others go on.
-    private void hitOne(TestCluster cluster) {
+    private void hitOne(TestCluster cluster) throws IOException {
         long victim = 1L + random.nextInt(MEMBERS);
         endAtForce(disk(victim), random.nextInt(20));
         for (int left = WRITES_PER_HIT; left > 0 && cluster.reachable().contains(victim); left--) {
@@ -94,13 +94,14 @@ class PowerLossTest {
         cluster.isolate(victim);
         disk(victim).leaveAlone();
         cluster.stop(victim);
+        undoCleanStop(cluster, victim);
         begin(disk(victim));
         cluster.startMember(victim);
         awaitLeader(cluster);
     }
 
     /// In every other round all go down at the same moment, else each when it forces something for the n-th time.
-    private void stopAll(TestCluster cluster) {
+    private void stopAll(TestCluster cluster) throws IOException {
         boolean together = random.nextBoolean();
         int writes = together ? 50 + random.nextInt(WRITES_PER_LOSS - 50) : WRITES_PER_LOSS;
         if (!together) {
@@ -119,8 +120,16 @@ class PowerLossTest {
         cluster.ids().forEach(cluster::isolate);
         disks.values().forEach(SimulatedDisk::leaveAlone);
         cluster.stopAll();
+        for (long id : cluster.ids()) {
+            undoCleanStop(cluster, id);
+        }
         cluster.forgetHalts();
         crowd.forgetAnswers();
+    }
+
+    /// A killed member saves no `wal-end`. Here it is closed instead, and would count writes that its disk has ignored.
+    private static void undoCleanStop(TestCluster cluster, long id) throws IOException {
+        Files.deleteIfExists(cluster.dataDir(id).resolve("member/wal-end"));
     }
 
     /// Some come back before the others: any two must have everything between them.
