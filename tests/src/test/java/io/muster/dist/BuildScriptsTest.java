@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,19 +71,28 @@ class BuildScriptsTest {
 
     @Test
     void jobIgnoresTheJarsOfEarlierReleases() throws IOException {
-        Files.writeString(directory.resolve("dist/launch/find-jdk.sh"), "find_jdk() { echo jdk; }\n");
-        Path java = Files.createDirectories(directory.resolve("jdk/bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
-        assertTrue(java.toFile().setExecutable(true));
+        mockFinishedBuild();
         Path target = Files.createDirectories(directory.resolve("tests/target"));
         Files.createFile(target.resolve("tests-0.1.0-SNAPSHOT.jar"));
         Files.createFile(target.resolve("tests.jar"));
-        Files.createFile(
-                Files.createDirectories(directory.resolve("dist/target/muster")).resolve("built"));
 
         Command demo = run("muster demo");
 
         assertTrue(demo.output().contains("\n-cp\ntests/target/tests.jar:"), demo.toString());
+    }
+
+    @Test
+    void upgradeFailsIfItsTestDoesNotRun() throws IOException {
+        mockFinishedBuild();
+        program("git", "[ \"$2\" != add ] || ln -s /bin/true \"$5/muster\"; [ \"$2\" != remove ] || rm -r \"$4\"");
+        program("tests/docker-engine.sh", "start_docker() { :; }; stop_docker() { :; }");
+        Files.copy(SOURCES.resolve("tests/summary.sh"), directory.resolve("tests/summary.sh"));
+
+        Command upgrade = run("muster upgrade HEAD");
+
+        assertEquals(1, upgrade.exitCode(), upgrade.toString());
+        assertTrue(upgrade.output().contains("no test ran"), upgrade.toString());
+        assertFalse(upgrade.output().contains("nothing was lost"), upgrade.toString());
     }
 
     @Test
@@ -133,8 +142,23 @@ class BuildScriptsTest {
     }
 
     private void mockApt(String script) throws IOException {
-        Path apt = Files.writeString(directory.resolve("apt-get"), "#!/bin/sh\n" + script + "\n");
-        Files.setPosixFilePermissions(apt, PosixFilePermissions.fromString("rwx------"));
+        program("apt-get", script);
+    }
+
+    /// Maven does nothing, and Java prints its arguments.
+    private void mockFinishedBuild() throws IOException {
+        program("dist/launch/find-jdk.sh", "find_jdk() { echo jdk; }");
+        program("jdk/bin/java", "printf '%s\\n' \"$@\"");
+        program("mvn", "");
+        Files.createFile(
+                Files.createDirectories(directory.resolve("dist/target/muster")).resolve("built"));
+    }
+
+    private void program(String name, String script) throws IOException {
+        Path file = directory.resolve(name);
+        Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        Files.writeString(file, "#!/bin/sh\n" + script + "\n");
+        assertTrue(file.toFile().setExecutable(true));
     }
 
     private Command run(String line) {
