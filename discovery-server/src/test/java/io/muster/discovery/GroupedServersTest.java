@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.net.http.HttpResponse;
@@ -117,8 +118,10 @@ class GroupedServersTest {
 
     @Test
     void metricsShowTheClusterVersionAndDivergence() throws Exception {
-        Eventually.await(
-                "the raise", () -> SERVICES.getFirst().get("/metrics").body().contains("\nmuster_cluster_version 3.0"));
+        Eventually.await("the raise", () -> SERVICES.getFirst()
+                .get("/metrics")
+                .body()
+                .contains("\nmuster_cluster_version " + ClusterRecord.LATEST_VERSION));
 
         String metrics = SERVICES.getFirst().get("/metrics").body();
         assertTrue(metrics.contains("muster_diverged_members{reason=\"data\"} 0.0"), metrics);

@@ -80,6 +80,8 @@ final class VersionRaiser {
         if (!underWay
                 && Collections.min(announced.values()) >= V3Log.CLUSTER_VERSION
                 && store.cluster().version() < V3Log.CLUSTER_VERSION) {
+            // No higher, so that the missing members may run any release with v3.
+            announced.replaceAll((_, _) -> V3Log.CLUSTER_VERSION);
             underWay = true;
             var _ = keyspace.propose(new Command.SetVersions(announced)).whenComplete((_, _) -> underWay = false);
         }

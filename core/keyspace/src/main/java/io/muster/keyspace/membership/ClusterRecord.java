@@ -21,7 +21,7 @@ public record ClusterRecord(int version, PSortedMap<Long, Integer> supported, lo
     public static final int FIRST_VERSION = 1;
 
     /// The highest version that this build supports.
-    public static final int LATEST_VERSION = 3;
+    public static final int LATEST_VERSION = 4;
 
     public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);
 
