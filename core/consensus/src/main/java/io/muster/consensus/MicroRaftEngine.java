@@ -1,8 +1,6 @@
 package io.muster.consensus;
 
 import io.microraft.RaftNode;
-import io.microraft.exception.CannotReplicateException;
-import io.microraft.exception.NotLeaderException;
 import io.microraft.model.message.RaftMessage;
 import io.muster.host.loop.Scheduler;
 import io.muster.storage.Halt;
@@ -13,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +27,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final EngineTransport transport;
     private final GrantedVote vote;
     private final EngineHalt halt;
-    private final CompletableFuture<Void> started = new CompletableFuture<>();
+    private final EngineStart start;
     private final EngineSettings settings;
     private final Scheduler scheduler;
     private final EngineThread thread;
@@ -42,15 +39,13 @@ public final class MicroRaftEngine implements RaftEngine {
     private final FirstElection firstElection;
     private final LostLeader lostLeader;
     private final SilentVoters silentVoters;
-    private final UnappliedEntries unapplied;
-    private final DiskSpaceGate spaceGate;
+    private final LeaderAppends leaderAppends;
     private final DiskWait diskWait;
     private final SlowDiskHeartbeat heartbeat;
     private final StateTransfer transfer;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
-    private final long committed;
     private final ElectionLog roles;
     private final EngineWatchdog watchdog = new EngineWatchdog();
 
@@ -82,7 +77,6 @@ public final class MicroRaftEngine implements RaftEngine {
         this.diskWait = new DiskWait(clock, settings.diskWaitMax(), scheduler::nanoTime);
         this.store = new EngineStore(storage, diskWait, this::halt, machine::applied);
         Storage.Recovered recovered = storage.recovered();
-        this.committed = recovered.committed();
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId(MessageKind.GROUP)
                 .setConfig(settings.config(clock, recovered.entries().size()))
@@ -96,8 +90,10 @@ public final class MicroRaftEngine implements RaftEngine {
                 .setRaftNodeReportListener(machine::reported);
         this.restore = new EngineRestore(storage);
         this.node = new EngineNode(restore.begin(builder).build());
-        this.unapplied = new UnappliedEntries(node);
-        this.spaceGate = new DiskSpaceGate(node, unapplied, store);
+        this.start = new EngineStart(node, thread, recovered.committed(), this::halt);
+        var unapplied = new UnappliedEntries(node);
+        var spaceGate = new DiskSpaceGate(node, unapplied, store);
+        this.leaderAppends = new LeaderAppends(node, thread, replica, unapplied, spaceGate);
         MessageFilter filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
         this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
@@ -134,40 +130,7 @@ public final class MicroRaftEngine implements RaftEngine {
                     store.lookForRoom();
                 },
                 settings.heartbeat());
-
-        // One task, because another member can make this one a candidate at any moment, and those apply nothing.
-        thread.submit(this::recover);
-        thread.loop().start();
-        return started;
-    }
-
-    private void recover() {
-        try {
-            watchdog.excuse(() -> restore.recover(machine));
-        } catch (RuntimeException | Error fault) {
-            startedWith(fault);
-            return;
-        }
-        thread.withoutQueueing(() -> {
-            var _ = node.node()
-                    .start()
-                    .thenRun(this::applyWhatIsCommitted)
-                    .whenComplete((_, fault) -> startedWith(fault));
-        });
-    }
-
-    private void startedWith(@Nullable Throwable fault) {
-        if (fault == null) {
-            started.complete(null);
-        } else {
-            halt(fault.getCause() == null ? fault : fault.getCause());
-            started.completeExceptionally(fault);
-        }
-    }
-
-    // The engine itself would wait until a leader tells it the commit index.
-    private void applyWhatIsCommitted() {
-        node.commit(Math.min(committed, node.lastIndex()));
+        return start.run(() -> watchdog.excuse(() -> restore.recover(machine)));
     }
 
     EngineNode node() {
@@ -191,25 +154,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public void propose(Operation.Batch batch, Runnable refused) {
-        thread.submit(() -> {
-            if (spaceGate.admits(batch) && !replica.isBacklogged()) {
-                thread.withoutQueueing(() -> replicate(batch, refused));
-            } else {
-                refused.run();
-            }
-        });
-    }
-
-    private void replicate(Operation.Batch batch, Runnable refused) {
-        var _ = node.node()
-                .replicate(batch.at(replica.stamp(unapplied::setClock)))
-                .whenComplete((_, fault) -> {
-                    // The engine throws these two before it touches the log. After any other exception, the
-                    // outcome is unknown.
-                    if (fault instanceof NotLeaderException || fault instanceof CannotReplicateException) {
-                        refused.run();
-                    }
-                });
+        thread.submit(() -> leaderAppends.propose(batch, refused));
     }
 
     @Override
@@ -391,6 +336,6 @@ public final class MicroRaftEngine implements RaftEngine {
     public void halt(Throwable fault) {
         thread.loop().stopNow();
         halt.once(fault);
-        started.completeExceptionally(fault);
+        start.halted(fault);
     }
 }
