@@ -90,7 +90,7 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "repeated-write",
                     "A write without a known outcome is sent again.",
-                    Mutation.anyInstance("consensus.MicroRaftEngine", "lambda$replicate$0", "NotLeaderException")),
+                    Mutation.anyInstance("consensus.LeaderAppends", "lambda$replicate$0", "NotLeaderException")),
             bug(
                     "numbers-from-zero",
                     "Responses to a dead process count for the next one.",
