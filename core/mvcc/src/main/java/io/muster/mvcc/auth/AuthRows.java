@@ -7,11 +7,10 @@ import io.muster.grpc.log.StoredRole;
 import io.muster.grpc.log.StoredToken;
 import io.muster.grpc.log.StoredUser;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
@@ -56,7 +55,7 @@ final class AuthRows {
                 }
             }
         } catch (InvalidProtocolBufferException e) {
-            throw new UncheckedIOException(new IOException("the v3 users and roles are malformed", e));
+            throw DamagedStoreException.ofRows("the v3 users and roles are malformed", e);
         }
         return rows.state();
     }

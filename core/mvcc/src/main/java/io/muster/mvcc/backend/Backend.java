@@ -2,6 +2,7 @@ package io.muster.mvcc.backend;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /// Sorted tables without a write-ahead log: after a crash they hold a prefix of the writes, up to the last [#flush] at
 /// least. Reads may come from any thread, writes from one thread at a time. An I/O error is an `UncheckedIOException`.
@@ -35,6 +36,17 @@ public interface Backend extends TableReader, AutoCloseable {
 
     /// Waits for the end of the open views that may keep deleted rows on disk. The caller must have none.
     default void awaitOpenViews() {}
+
+    /// Reads all files of the store from disk and compares their checksums, while reads and writes continue. It keeps
+    /// no file from being deleted, except the one that it is reading. May be called from any thread, but not while
+    /// another process writes the store.
+    ///
+    /// @param afterBytes gets the size of each piece that was read, at most 1 MiB. No lock is held, so it may sleep
+    // to
+    ///     limit the rate, or throw to end the pass.
+    /// @throws DamagedStoreException with the name of the first damaged or missing file
+    /// @throws BackendClosedException if the backend is closed or replaced before the end
+    default void verify(LongConsumer afterBytes) {}
 
     long diskBytes();
 

@@ -3,6 +3,7 @@ package io.muster.mvcc.backend;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// A file of the store is missing or fails its checksum. The message names the directory and the remedy.
 public final class DamagedStoreException extends UncheckedIOException {
@@ -12,6 +13,13 @@ public final class DamagedStoreException extends UncheckedIOException {
 
     private DamagedStoreException(Damage damage) {
         super(damage.getMessage(), damage);
+    }
+
+    /// For rows that pass their checksums, but are malformed or contradict each other.
+    public static DamagedStoreException ofRows(String problem, @Nullable Exception cause) {
+        return new DamagedStoreException(new Damage(
+                "the v3 store is damaged (" + problem + "); replace this member with a new one, or restore a backup",
+                cause));
     }
 
     /// The damage behind a fault, even if a stream has unwrapped and wrapped it again.
@@ -25,7 +33,7 @@ public final class DamagedStoreException extends UncheckedIOException {
     }
 
     private static final class Damage extends IOException {
-        Damage(String message, Exception cause) {
+        Damage(String message, @Nullable Exception cause) {
             super(message, cause);
         }
     }

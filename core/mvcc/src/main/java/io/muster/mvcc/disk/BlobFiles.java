@@ -14,9 +14,6 @@ import org.rocksdb.RocksDBException;
 
 /// The blob files of a database.
 final class BlobFiles {
-    private static final int FOOTER_BYTES = 32;
-    private static final int FOOTER_MAGIC = 0x00248f37;
-
     private BlobFiles() {}
 
     /// RocksDB notices a missing or truncated table file when it opens, but such a blob file only at a read.
@@ -65,7 +62,7 @@ final class BlobFiles {
 
     /// RocksDB writes and syncs the footer before it lists a file.
     private static boolean hasFooter(Path file) throws IOException {
-        long start = Files.size(file) - FOOTER_BYTES;
+        long start = Files.size(file) - FileCheck.BLOB_FOOTER_BYTES;
         if (start < 0) {
             return false;
         }
@@ -76,7 +73,7 @@ final class BlobFiles {
                     return false;
                 }
             }
-            return magic.getInt(0) == FOOTER_MAGIC;
+            return magic.getInt(0) == FileCheck.BLOB_MAGIC;
         }
     }
 }

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
@@ -49,6 +50,7 @@ final class Database implements Backend {
     private final Map<Table, Integer> familyIds = new EnumMap<>(Table.class);
     private final Guard guard;
     private final AtomicBoolean cancelled;
+    private final boolean writing;
 
     private Database(Path directory, RocksDB db, RocksSettings settings, List<ColumnFamilyHandle> handles, Mode mode) {
         this.directory = directory;
@@ -60,6 +62,7 @@ final class Database implements Backend {
             families.put(table, family);
             familyIds.put(table, family.getID());
         }
+        this.writing = mode != Mode.READ;
         this.cancelled = new AtomicBoolean(mode == Mode.READ);
         this.guard = new Guard(directory, () -> {
             db.close();
@@ -175,6 +178,19 @@ final class Database implements Backend {
         // 0 without a view. A view of an empty database keeps no rows.
         long oldest = db.getLongProperty(family(Table.META), "rocksdb.oldest-snapshot-sequence");
         return oldest > 0 && oldest < sequence;
+    }
+
+    @Override
+    public void verify(LongConsumer afterBytes) {
+        LongConsumer whileOpen = bytes -> {
+            afterBytes.accept(bytes);
+            guard.run(() -> {});
+        };
+        new Verification(directory, this::liveFiles, familyId(Table.VALUES), whileOpen).run();
+    }
+
+    private Verification.Live liveFiles() {
+        return guard.call(() -> Verification.Live.of(db, writing));
     }
 
     /// Includes what the next flush will write.

@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -38,7 +39,11 @@ final class Failures {
                 || reason.contains("Compaction too large")) {
             return full(directory);
         }
-        if (reason.contains("does not exist") || reason.contains("No such file")) {
+        // A MANIFEST that has lost its end lacks the column families.
+        if (reason.contains("does not exist")
+                || reason.contains("No such file")
+                || reason.contains("Column family not found")
+                || isMediaError(reason)) {
             return damaged(directory, reason, e);
         }
         if (reason.contains("Too many open files")) {
@@ -57,7 +62,34 @@ final class Failures {
             return unusable(directory, e.getMessage() + ": permission denied", CHECK, e);
         }
         String reason = String.valueOf(e.getMessage());
+        if (isMediaError(reason)) {
+            return damaged(directory, reason, e);
+        }
         return reason.contains(NO_SPACE) || isFull(directory) ? full(directory) : unusable(directory, reason, CHECK, e);
+    }
+
+    /// The failure to read a table file that this version has already opened, so that its format cannot be the reason.
+    static RuntimeException ofTable(Path file, RocksDBException e) {
+        RuntimeException failure = of(directoryOf(file), e);
+        boolean io = e.getStatus() == null || e.getStatus().getCode() == Status.Code.IOError;
+        return io && !(failure instanceof DamagedStoreException)
+                ? failure
+                : damagedFile(file, "cannot be read: " + e.getMessage(), e);
+    }
+
+    /// EIO, and what file systems return for their own damaged structures: EUCLEAN and EBADMSG.
+    static boolean isMediaError(String reason) {
+        return reason.contains("Input/output error")
+                || reason.contains("Structure needs cleaning")
+                || reason.contains("Bad message");
+    }
+
+    static DamagedStoreException damagedFile(Path file, String problem, Exception cause) {
+        return damaged(directoryOf(file), file.getFileName() + " " + problem, cause);
+    }
+
+    private static Path directoryOf(Path file) {
+        return Objects.requireNonNull(file.getParent());
     }
 
     static UncheckedIOException missing(Path directory, Path file) {
@@ -84,7 +116,7 @@ final class Failures {
         return new DiskFullException("no space left for the v3 store in " + directory + "; free some disk space");
     }
 
-    private static UncheckedIOException damaged(Path directory, String reason, Exception cause) {
+    private static DamagedStoreException damaged(Path directory, String reason, Exception cause) {
         return new DamagedStoreException(
                 "the v3 store in " + directory + " is damaged (" + reason + "); " + RESTORE, cause);
     }

@@ -1,7 +1,9 @@
 package io.muster.mvcc.disk;
 
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.DiskFullException;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
@@ -9,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Opens its [Database] as far as it must and can: not at all until something is written, and only for reading while
@@ -136,6 +139,23 @@ final class RocksBackend implements Backend {
         Database database = writer();
         if (database != null) {
             database.awaitOpenViews();
+        }
+    }
+
+    @Override
+    public void verify(LongConsumer afterBytes) {
+        Database database = this.<@Nullable Database>read(open -> open, null);
+        if (database == null) {
+            return;
+        }
+        try {
+            database.verify(afterBytes);
+        } catch (BackendClosedException | DamagedStoreException e) {
+            // A writer may have replaced the reader, and deleted files that the reader lists.
+            if (read(database::equals, true)) {
+                throw e;
+            }
+            verify(afterBytes);
         }
     }
 

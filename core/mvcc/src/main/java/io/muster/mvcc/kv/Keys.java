@@ -7,6 +7,7 @@ import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
 import org.jspecify.annotations.Nullable;
@@ -63,8 +64,7 @@ public record Keys(TableReader tables, Totals totals) {
         }
         byte[] value = tables.get(Table.VALUES, RowKeys.value(version));
         if (value == null) {
-            throw new IllegalStateException("the v3 store lacks a value of revision " + version.mod()
-                    + "; replace this member or restore a backup");
+            throw DamagedStoreException.ofRows("it lacks a value of revision " + version.mod(), null);
         }
         return UnsafeByteOperations.unsafeWrap(value);
     }

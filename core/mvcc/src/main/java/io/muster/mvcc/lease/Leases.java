@@ -15,6 +15,7 @@ import io.muster.grpc.v3.LeaseRevokeResponse;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
@@ -253,7 +254,7 @@ public final class Leases {
         try {
             return StoredLease.parseFrom(row);
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a stored lease is malformed", e);
+            throw DamagedStoreException.ofRows("a stored lease is malformed", e);
         }
     }
 }
