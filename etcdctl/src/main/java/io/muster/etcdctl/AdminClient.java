@@ -8,6 +8,7 @@ import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
 import io.muster.keyspace.wire.MalformedBytesException;
 import io.muster.keyspace.wire.MessageJson;
+import java.util.Optional;
 
 /// The client of the APIs for members, users and roles. Each error is one line in the server's words, with exit
 /// code 1.
@@ -60,7 +61,13 @@ record AdminClient(Cluster cluster) {
         try {
             return cluster.ask(request);
         } catch (ClusterUnavailable e) {
-            throw e.asSingleLine();
+            // A rejected membership change has the status 500, as in etcd.
+            HttpResponse refusal = e.serverError();
+            throw Optional.ofNullable(refusal)
+                    .flatMap(response -> MessageJson.read(response.body()))
+                    .filter(message -> message.startsWith("etcdserver: unhealthy cluster"))
+                    .map(message -> new CommandFailure(ExitCode.BAD_ARGUMENTS, message))
+                    .orElseGet(e::asSingleLine);
         }
     }
 }

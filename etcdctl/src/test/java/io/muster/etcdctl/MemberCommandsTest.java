@@ -63,6 +63,10 @@ class MemberCommandsTest {
         assertEquals(new CommandLine(1, "", "No such member: abc\n"), etcdctl("member", "update", "abc", "http://q:1"));
         member.answer("PUT /v2/members/abc", 501, "{\"message\":\"not here\"}");
         assertEquals(new CommandLine(1, "", "not here\n"), etcdctl("member", "update", "abc", "http://q:1"));
+        member.answer("PUT /v2/members/abc", 500, "{\"message\":\"etcdserver: unhealthy cluster\"}");
+        assertEquals(
+                new CommandLine(1, "", "etcdserver: unhealthy cluster\n"),
+                etcdctl("member", "update", "abc", "http://q:1"));
         member.answer("PUT /v2/members/abc", 418, "teapot");
         assertEquals(
                 new CommandLine(1, "", "unexpected HTTP status 418\n"),

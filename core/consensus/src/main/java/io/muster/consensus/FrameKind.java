@@ -44,6 +44,14 @@ public final class FrameKind {
     /// Response of a leader. Contains the number and 1 byte, which is 1 when the learner is in sync.
     public static final byte LEARNER_SYNC_IS = 13;
 
+    /// Request to a voter before a membership change, from cluster version 4 on. Contains the number and the ID of the
+    /// member to remove, or 0.
+    public static final byte ROLL_CALL = 30;
+
+    /// Response of a member that counts toward a quorum. Contains the number and 1 byte, which is 1 when the sender is
+    /// connected to the member to remove.
+    public static final byte ROLL_CALL_PRESENT = 31;
+
     private FrameKind() {}
 
     /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.

@@ -102,9 +102,11 @@ public sealed interface Command
 
         @Override
         public int clusterVersion() {
-            return change instanceof MemberChange.AddLearner || change instanceof MemberChange.Promote
-                    ? 3
-                    : ClusterRecord.FIRST_VERSION;
+            return switch (change) {
+                case MemberChange.RemoveVoter _ -> 4;
+                case MemberChange.AddLearner _, MemberChange.Promote _ -> 3;
+                default -> ClusterRecord.FIRST_VERSION;
+            };
         }
     }
 

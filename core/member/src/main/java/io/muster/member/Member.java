@@ -128,6 +128,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> changeForV3(MemberChange change) {
+        return parts.members.changeForV3(change);
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return onceCaughtUp(() -> parts.keyspace.propose(new Command.ChangeAccess(change)));
     }

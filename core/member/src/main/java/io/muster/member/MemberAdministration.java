@@ -15,6 +15,9 @@ public interface MemberAdministration extends MemberStatus {
     /// another member once the Raft group has followed.
     CompletableFuture<CommandOutcome> change(MemberChange change);
 
+    /// The same for a v3 call, which is checked by default ([ReconfigCheck]).
+    CompletableFuture<CommandOutcome> changeForV3(MemberChange change);
+
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);
 

@@ -14,7 +14,8 @@ record MemberFrames(
         DataChecks checks,
         DiskSpaceWatch space,
         MemoryWatch memory,
-        LearnerSync learners) {
+        LearnerSync learners,
+        RollCall rollCall) {
     /// @throws IllegalArgumentException when the frame is malformed
     void receive(long from, ByteBuffer frame) {
         try {
@@ -26,6 +27,8 @@ record MemberFrames(
                 case FrameKind.CHECKSUM -> checks.received(from, frame);
                 case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());
                 case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
+                case FrameKind.ROLL_CALL -> rollCall.asked(from, frame.getLong(), frame.getLong());
+                case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
                 default -> keyspace.receive(from, kind, frame);
             }
         } catch (BufferUnderflowException e) {

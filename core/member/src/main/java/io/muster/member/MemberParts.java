@@ -166,7 +166,9 @@ final class MemberParts {
                             histories,
                             engine,
                             store,
-                            new MemberFrames(engine, keyspace, checks, space, memory, members.learners)::receive),
+                            new MemberFrames(
+                                            engine, keyspace, checks, space, memory, members.learners, members.rollCall)
+                                    ::receive),
                     meters);
         } catch (RuntimeException e) {
             v3.close();

@@ -4,23 +4,35 @@ import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.store.Store;
 import io.muster.member.cluster.Membership;
 import io.muster.member.peer.MemberFigures;
+import io.muster.member.queue.RaftFailures;
 import io.muster.storage.Storage;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Proposes membership changes, and keeps the Raft group, the peer links and the data directory in line with the
 /// members in the store.
 final class MembershipTasks {
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipTasks.class);
+
     final KnownMembers known;
     final LearnerSync learners;
+    final RollCall rollCall;
     private final Membership initial;
-    private final boolean strictReconfigCheck;
+    private final ReconfigCheck reconfigCheck;
+    private final RaftEngine engine;
+    private final MemberLinks links;
     private final Store store;
     private final ReplicatedKeyspace keyspace;
     private final ClientKeyspace clients;
@@ -49,16 +61,16 @@ final class MembershipTasks {
     MembershipTasks(Setup setup) {
         RaftSettings raft = setup.settings().raft();
         Duration election = raft.election();
-        RaftEngine engine = setup.engine();
-        MemberLinks links = setup.links();
+        this.engine = setup.engine();
+        this.links = setup.links();
         Storage storage = setup.storage();
         long forced = setup.forcedIndex();
         this.initial = setup.settings().membership();
-        this.strictReconfigCheck = raft.strictReconfigCheck();
+        this.reconfigCheck = raft.reconfigCheck();
         this.store = setup.store();
         this.keyspace = setup.keyspace();
         this.clients = setup.clients();
-        this.mover = new AddressMover(storage, store, keyspace, engine, this::decide);
+        this.mover = new AddressMover(storage, store, keyspace, engine, move -> decide(move, false));
         this.known = new KnownMembers(
                 storage.identity(),
                 raft.maxClusterVersion(),
@@ -76,12 +88,20 @@ final class MembershipTasks {
         this.groupChanges = new PendingGroupChanges(engine::group, setup.timeoutNanos(), setup.scheduler());
         this.learners =
                 new LearnerSync(engine, links, store, keyspace, election, setup.timeoutNanos(), setup.scheduler());
+        this.rollCall = new RollCall(
+                initial.self().id(),
+                engine,
+                links,
+                () -> known.members().stream().map(MemberInfo::id).toList(),
+                2 * election.toNanos(),
+                setup.scheduler());
         this.reconfiguration = new Reconfiguration(
                 initial.self().id(),
                 engine,
                 store::members,
                 known::members,
                 links::isConnected,
+                id -> engine.isSilent(id, election),
                 known::thisMemberIsGone);
     }
 
@@ -90,24 +110,72 @@ final class MembershipTasks {
         return clients.onceCaughtUp(() -> propose(change), failure -> failure);
     }
 
+    /// See [MemberAdministration#changeForV3].
+    CompletableFuture<CommandOutcome> changeForV3(MemberChange change) {
+        return clients.onceCaughtUp(() -> propose(change, reconfigCheck != ReconfigCheck.NONE), failure -> failure);
+    }
+
     CompletableFuture<CommandOutcome> propose(MemberChange change) {
+        return propose(change, reconfigCheck == ReconfigCheck.ALL);
+    }
+
+    private CompletableFuture<CommandOutcome> propose(MemberChange change, boolean strict) {
         return switch (change) {
             case MemberChange.Remove(long id)
-            when id == initial.self().id() -> groupChanges.ofSelf(decide(change), known.gone());
+            when id == initial.self().id() ->
+                ifSafe(change, strict, command -> groupChanges.ofSelf(keyspace.propose(command), known.gone()));
             case MemberChange.Remove(long id) ->
-                decide(change)
+                ifSafe(change, strict, keyspace::propose)
                         .thenCompose(outcome ->
                                 groupChanges.await(group -> !group.members().contains(id), outcome));
             case MemberChange.Promote(long id) ->
-                learners.ifInSync(id, () -> decide(change))
+                learners.ifInSync(id, () -> decide(change, strict))
                         .thenCompose(outcome ->
                                 groupChanges.await(group -> group.voters().contains(id), outcome));
-            default -> decide(change);
+            case MemberChange.Add _, MemberChange.AddLearner _ when strict -> ifSafe(change, true, keyspace::propose);
+            default -> decide(change, strict);
         };
     }
 
-    private CompletableFuture<CommandOutcome> decide(MemberChange change) {
-        return keyspace.propose(new Command.ChangeMembers(change, known.born(), strictReconfigCheck));
+    private CompletableFuture<CommandOutcome> decide(MemberChange change, boolean strict) {
+        return keyspace.propose(new Command.ChangeMembers(change, known.born(), strict));
+    }
+
+    private CompletableFuture<CommandOutcome> ifSafe(
+            MemberChange change, boolean strict, Function<Command, CompletableFuture<CommandOutcome>> proposal) {
+        long subject = change instanceof MemberChange.Remove(long id) ? id : 0;
+        return keyspace.barrier()
+                .thenCompose(failure -> failure.isPresent()
+                        ? CompletableFuture.<CommandOutcome>completedFuture(failure.get())
+                        : rollCall.until(subject, attendance -> judge(change, strict, attendance))
+                                .thenCompose(checked -> checked.map(done -> done.verdict() == MemberVerdict.DONE
+                                                ? proposal.apply(done.command())
+                                                : reject(change, done.verdict()))
+                                        .orElseGet(() -> CompletableFuture.completedFuture(RaftFailures.STOPPED))));
+    }
+
+    private record Checked(MemberVerdict verdict, Command command) {}
+
+    private Optional<Checked> judge(MemberChange change, boolean strict, RollCall.Attendance attendance) {
+        var guard = new QuorumGuard(
+                store.members().knowing(known.born()), engine.group().voters(), attendance, strict);
+        MemberVerdict verdict = guard.verdict(change);
+        return guard.isPremature(verdict, id -> id == initial.self().id() || links.isConnected(id))
+                ? Optional.empty()
+                : Optional.of(new Checked(
+                        verdict,
+                        guard.command(change, known.born(), store.cluster().version())));
+    }
+
+    private CompletableFuture<CommandOutcome> reject(MemberChange change, MemberVerdict verdict) {
+        if (verdict == MemberVerdict.UNHEALTHY) {
+            LOG.warn(
+                    "rejected {}: fewer voters than a quorum would be active; start or remove the unreachable members first",
+                    change instanceof MemberChange.Remove(long id)
+                            ? "the removal of member " + Long.toHexString(id)
+                            : "a new member");
+        }
+        return CompletableFuture.completedFuture(new MembershipOutcome(verdict, store.index()));
     }
 
     boolean isLearner() {
@@ -124,6 +192,7 @@ final class MembershipTasks {
         reconfiguration.tick();
         groupChanges.tick();
         learners.tick();
+        rollCall.tick();
         tracker.tick();
         mover.tick();
     }
@@ -132,5 +201,6 @@ final class MembershipTasks {
     void close() {
         groupChanges.close();
         learners.close();
+        rollCall.close();
     }
 }

@@ -11,7 +11,7 @@ import java.time.Duration;
 /// @param election how long a leader may be silent before an election
 /// @param snapshotCount the number of log entries applied between two snapshots
 /// @param watchHistory the number of past events that a watch can start from; members of a group may differ
-/// @param strictReconfigCheck whether to reject membership changes that could cost the quorum
+/// @param reconfigCheck which membership changes are rejected if they could cost the quorum
 /// @param maxClusterVersion the highest cluster version that this member supports
 /// @param checks the timing of the checks for divergence
 public record RaftSettings(
@@ -19,25 +19,25 @@ public record RaftSettings(
         Duration election,
         int snapshotCount,
         int watchHistory,
-        boolean strictReconfigCheck,
+        ReconfigCheck reconfigCheck,
         int maxClusterVersion,
         CheckSettings checks) {
     /// The minimum number of heartbeats in an election timeout.
     public static final int HEARTBEATS_PER_ELECTION_MIN = 5;
 
     /// The settings of a server without flags.
-    public static final RaftSettings DEFAULT =
-            new RaftSettings(Duration.ofMillis(100), Duration.ofSeconds(1), 10_000, Store.DEFAULT_HISTORY_SIZE, false);
+    public static final RaftSettings DEFAULT = new RaftSettings(
+            Duration.ofMillis(100), Duration.ofSeconds(1), 10_000, Store.DEFAULT_HISTORY_SIZE, ReconfigCheck.V3_ONLY);
 
     /// Settings that do not hold the cluster version back.
     public RaftSettings(
-            Duration heartbeat, Duration election, int snapshotCount, int watchHistory, boolean strictReconfigCheck) {
+            Duration heartbeat, Duration election, int snapshotCount, int watchHistory, ReconfigCheck reconfigCheck) {
         this(
                 heartbeat,
                 election,
                 snapshotCount,
                 watchHistory,
-                strictReconfigCheck,
+                reconfigCheck,
                 ClusterRecord.LATEST_VERSION,
                 CheckSettings.DEFAULT);
     }

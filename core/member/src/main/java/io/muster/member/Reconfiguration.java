@@ -6,7 +6,9 @@ import io.muster.consensus.MemberRole;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
@@ -31,25 +33,29 @@ public final class Reconfiguration {
     private final Supplier<ClusterMembers> membership;
     private final Supplier<List<MemberInfo>> members;
     private final LongPredicate connected;
+    private final LongPredicate silent;
     private final Runnable lastOneGone;
     private boolean underWay;
 
     /// @param membership the keyspace's list of members
     /// @param members all present members, including those that have not published a name yet
     /// @param connected whether a member is connected
-    /// @param lastOneGone called when this member has been removed and no other member is left
+    /// @param silent whether a member has stopped responding to this leader
+    /// @param lastOneGone called when the log of an earlier release has removed this member as the last one
     Reconfiguration(
             long self,
             RaftEngine engine,
             Supplier<ClusterMembers> membership,
             Supplier<List<MemberInfo>> members,
             LongPredicate connected,
+            LongPredicate silent,
             Runnable lastOneGone) {
         this.self = self;
         this.engine = engine;
         this.membership = membership;
         this.members = members;
         this.connected = connected;
+        this.silent = silent;
         this.lastOneGone = lastOneGone;
     }
 
@@ -61,11 +67,13 @@ public final class Reconfiguration {
         }
         Set<Long> removed = membership.get().removed();
         List<MemberInfo> present = members.get();
-        for (long id : group.members()) {
-            if (id != self && removed.contains(id)) {
-                take(GroupStep.REMOVE, id);
-                return;
-            }
+        // Unreachable members leave first, because the group may need the others for its quorum until then.
+        Optional<Long> leaving = group.members().stream()
+                .filter(id -> id != self && removed.contains(id))
+                .min(Comparator.comparing(id -> connected.test(id) && !silent.test(id)));
+        if (leaving.isPresent()) {
+            take(GroupStep.REMOVE, leaving.get());
+            return;
         }
         for (MemberInfo member : present) {
             boolean learns =

@@ -134,11 +134,12 @@ class MembershipChangeTest {
     }
 
     @Test
-    void theLastMemberCanBeRemoved() {
+    void theLastVoterCannotBeRemoved() {
         try (TestCluster cluster = TestCluster.start(root, 1)) {
-            cluster.awaitLeader();
-            assertEquals(MemberVerdict.DONE, cluster.change(1, new MemberChange.Remove(1)));
-            eventually("the word", () -> cluster.member(1).gone().isDone());
+            assertEquals(MemberVerdict.LAST_VOTER, cluster.change(1, new MemberChange.Remove(1)));
+            cluster.add(1);
+            assertEquals(MemberVerdict.LAST_VOTER, cluster.change(1, new MemberChange.Remove(1)));
+            write(cluster, 1, 0, 1);
         }
     }
 

@@ -26,8 +26,16 @@ class ReconfigurationTest {
     private final Steps engine = new Steps();
     private final Set<Long> connected = new HashSet<>(Set.of(FIRST));
     private List<MemberInfo> members = List.of(member(LEADER, "leader"), member(FIRST, ""), member(NEXT, ""));
+    private final Set<Long> silent = new HashSet<>();
+    private ClusterMembers membership = ClusterMembers.NONE;
     private final Reconfiguration reconfiguration = new Reconfiguration(
-            LEADER, engine.asEngine(), () -> ClusterMembers.NONE, () -> members, connected::contains, () -> {});
+            LEADER,
+            engine.asEngine(),
+            () -> membership,
+            () -> members,
+            connected::contains,
+            silent::contains,
+            () -> {});
 
     /// Whoever is named is seen by clients, who then may switch off any one of three: the two others must be able to
     /// go on.
@@ -55,6 +63,20 @@ class ReconfigurationTest {
         members = List.of(member(LEADER, "leader"), member(FIRST, ""), member(NEXT, "next"));
         reconfiguration.tick();
         assertEquals(List.of("ADD_LEARNER 8", "ADD_LEARNER 7", "PROMOTE 7"), engine.taken);
+    }
+
+    @Test
+    void unreachableMembersAreRemovedFirst() {
+        engine.group.addAll(List.of(1L, 2L, 3L));
+        engine.voters.addAll(engine.group);
+        connected.addAll(List.of(1L, 2L));
+        silent.add(2L);
+        members = List.of(member(LEADER, "leader"));
+        membership = ClusterMembers.of(members, List.of(1L, 2L, 3L));
+
+        reconfiguration.tick();
+        reconfiguration.tick();
+        assertEquals(Set.of(LEADER, 1L), engine.group);
     }
 
     private static MemberInfo member(long id, String name) {

@@ -73,6 +73,9 @@ public final class TestCluster implements AutoCloseable {
     private final Duration electionTimeout;
     private final List<MemberInfo> founders = new ArrayList<>();
     private long forced;
+    /// For members that start later.
+    ReconfigCheck reconfigCheck = ReconfigCheck.V3_ONLY;
+
     private CheckSettings checks = CheckSettings.DEFAULT;
     private final List<MemberInfo> joiners = new ArrayList<>();
     private final Map<Long, List<MemberInfo>> metByJoiners = new HashMap<>();
@@ -258,7 +261,7 @@ public final class TestCluster implements AutoCloseable {
                         electionTimeout,
                         snapshotCount,
                         Store.DEFAULT_HISTORY_SIZE,
-                        false,
+                        reconfigCheck,
                         maxVersions.getOrDefault(id, ClusterRecord.LATEST_VERSION),
                         checks),
                 PeerPort.of(List.of(new PeerPort.Listen(address, null)), null),

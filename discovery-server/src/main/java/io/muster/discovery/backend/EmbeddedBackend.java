@@ -16,6 +16,7 @@ import io.muster.member.Machine;
 import io.muster.member.Member;
 import io.muster.member.MemberSettings;
 import io.muster.member.RaftSettings;
+import io.muster.member.ReconfigCheck;
 import io.muster.member.cluster.MemberIds;
 import io.muster.member.cluster.Membership;
 import io.muster.member.health.CheckSettings;
@@ -142,7 +143,7 @@ final class EmbeddedBackend implements Backend {
                                     ELECTION,
                                     SNAPSHOT_COUNT,
                                     WATCH_HISTORY,
-                                    false,
+                                    ReconfigCheck.V3_ONLY,
                                     maxClusterVersion,
                                     CheckSettings.DEFAULT),
                             port,

@@ -142,9 +142,11 @@ record JoinAdmission(MemberStores member, Function<MemberChange, CommandOutcome>
         if (outcome instanceof MembershipOutcome decided && decided.verdict() != MemberVerdict.DONE) {
             throw new NotAdmitted(
                     503,
-                    decided.verdict() == MemberVerdict.TOO_FEW_STARTED
-                            ? "too few members have started for --strict-reconfig-check; start or remove the others"
-                            : "the members have changed meanwhile");
+                    switch (decided.verdict()) {
+                        case TOO_FEW_STARTED, UNHEALTHY ->
+                            "too few members are running for --strict-reconfig-check; start or remove the others";
+                        default -> "the members have changed meanwhile";
+                    });
         }
     }
 }

@@ -92,6 +92,15 @@ final class MemberChangeApi {
                 }
             }
             case TOO_MANY_LEARNERS -> Routes.message(context, 409, "Too many learners; promote or remove one first");
+            case LAST_VOTER ->
+                Routes.message(
+                        context,
+                        409,
+                        "Member " + Long.toHexString(id) + " is the last voter; add and start another member first");
+            // The status is etcd's.
+            case UNHEALTHY ->
+                Routes.message(
+                        context, 500, "etcdserver: unhealthy cluster; start or remove the unreachable members first");
             // etcd writes the reason only to its log.
             case TOO_FEW_STARTED, NOT_A_LEARNER, LEARNER_NOT_READY, DONE -> broken(context);
         }

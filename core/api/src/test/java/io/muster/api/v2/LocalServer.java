@@ -227,6 +227,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> changeForV3(MemberChange change) {
+        return change(change);
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return CompletableFuture.completedFuture(local.apply(new Command.ChangeAccess(change)));
     }

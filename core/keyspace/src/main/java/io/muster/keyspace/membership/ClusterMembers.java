@@ -3,6 +3,7 @@ package io.muster.keyspace.membership;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
 import org.pcollections.TreePMap;
@@ -69,6 +70,7 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
             case MemberChange.Promote promote -> promote(promote.id(), strict);
             case MemberChange.Move move -> move(move);
             case MemberChange.Remove remove -> remove(remove.id(), strict);
+            case MemberChange.RemoveVoter remove -> removeVoter(remove, strict);
             case MemberChange.KeepOnly keep -> keepOnly(keep.id());
         };
     }
@@ -155,6 +157,20 @@ public record ClusterMembers(PSortedMap<Long, MemberInfo> present, PSortedSet<Lo
             return refused(MemberVerdict.TOO_FEW_STARTED);
         }
         return new Ruling(new ClusterMembers(present.minus(id), removed.plus(id)), MemberVerdict.DONE);
+    }
+
+    private Ruling removeVoter(MemberChange.RemoveVoter change, boolean strict) {
+        Ruling ruling = remove(change.id(), strict);
+        if (ruling.verdict() != MemberVerdict.DONE) {
+            return ruling;
+        }
+        Predicate<Long> remains = ruling.members().present::containsKey;
+        long active = change.active().stream().filter(remains).count();
+        long inactive = change.inactive().stream().filter(remains).count();
+        if (active + inactive == 0) {
+            return refused(MemberVerdict.LAST_VOTER);
+        }
+        return active > inactive ? ruling : refused(MemberVerdict.UNHEALTHY);
     }
 
     private Ruling keepOnly(long id) {

@@ -27,6 +27,18 @@ public sealed interface MemberChange {
     /// Removes a member permanently. Its id is never used again.
     record Remove(long id) implements MemberChange {}
 
+    /// Removes a voter, unless most of the remaining ones were inactive when the proposer checked. The log decides, so
+    /// that removals which are safe one by one cannot end the quorum together.
+    ///
+    /// @param active the voters that counted toward a quorum
+    /// @param inactive the other voters
+    record RemoveVoter(long id, List<Long> active, List<Long> inactive) implements MemberChange {
+        public RemoveVoter {
+            active = List.copyOf(active);
+            inactive = List.copyOf(inactive);
+        }
+    }
+
     /// Removes all members but one permanently, after the others were lost (`--force-new-cluster`).
     record KeepOnly(long id) implements MemberChange {}
 }

@@ -11,8 +11,12 @@ public enum MemberVerdict {
     UNKNOWN,
     /// The member has been removed.
     REMOVED,
-    /// Only learners would be left or, with `--strict-reconfig-check`, fewer voters than a quorum would be running.
+    /// Only learners would be left or, in a checked change, fewer voters than a quorum would have started.
     TOO_FEW_STARTED,
+    /// Fewer voters than a quorum would be active.
+    UNHEALTHY,
+    /// No voter would be left.
+    LAST_VOTER,
     /// The cluster has as many learners as it may have.
     TOO_MANY_LEARNERS,
     /// The member to promote is not a learner.

@@ -300,6 +300,11 @@ public final class Store {
                                     .member(remove.id())
                                     .map(machines()::without)
                                     .orElse(s.root);
+                        case MemberChange.RemoveVoter remove ->
+                            s.members
+                                    .member(remove.id())
+                                    .map(machines()::without)
+                                    .orElse(s.root);
                         case MemberChange.KeepOnly _ -> machines().withoutAll(s.members, members);
                     });
         }

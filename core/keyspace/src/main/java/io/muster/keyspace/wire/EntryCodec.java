@@ -27,6 +27,11 @@ public final class EntryCodec {
 
     private static final int CLUSTER_3_WITH_CLOCK = 7;
 
+    /// The same for cluster version 4.
+    private static final int CLUSTER_4 = 8;
+
+    private static final int CLUSTER_4_WITH_CLOCK = 9;
+
     private EntryCodec() {}
 
     public static byte[] encodeBatch(List<Command> commands) {
@@ -50,7 +55,7 @@ public final class EntryCodec {
     /// @throws MalformedBytesException when the bytes are not a batch
     public static List<Command> decodeBatch(byte[] bytes, int start) {
         var in = new ByteReader("batch of commands", bytes, start);
-        in.version(VERSION, CLUSTER_3_WITH_CLOCK);
+        in.version(VERSION, CLUSTER_4_WITH_CLOCK);
         List<Command> commands = List.copyOf(in.list(CommandCodec::read));
         in.end();
         return commands;
@@ -58,7 +63,10 @@ public final class EntryCodec {
 
     /// Whether a batch with this first byte contains a [Command.SetClock].
     public static boolean setsClock(byte first) {
-        return first == WITH_CLOCK || first == CLUSTER_2_WITH_CLOCK || first == CLUSTER_3_WITH_CLOCK;
+        return first == WITH_CLOCK
+                || first == CLUSTER_2_WITH_CLOCK
+                || first == CLUSTER_3_WITH_CLOCK
+                || first == CLUSTER_4_WITH_CLOCK;
     }
 
     private static int version(List<Command> commands) {
@@ -74,7 +82,8 @@ public final class EntryCodec {
         return switch (needed) {
             case ClusterRecord.FIRST_VERSION -> clock ? WITH_CLOCK : VERSION;
             case 2 -> clock ? CLUSTER_2_WITH_CLOCK : CLUSTER_2;
-            default -> clock ? CLUSTER_3_WITH_CLOCK : CLUSTER_3;
+            case 3 -> clock ? CLUSTER_3_WITH_CLOCK : CLUSTER_3;
+            default -> clock ? CLUSTER_4_WITH_CLOCK : CLUSTER_4;
         };
     }
 }

@@ -14,6 +14,7 @@ final class MemberCodec {
     private static final int KEEP_ONLY = 4;
     private static final int ADD_LEARNER = 5;
     private static final int PROMOTE = 6;
+    private static final int REMOVE_VOTER = 7;
 
     private MemberCodec() {}
 
@@ -48,6 +49,11 @@ final class MemberCodec {
             case MemberChange.Promote c -> out.octet(PROMOTE).number(c.id());
             case MemberChange.Move c -> out.octet(MOVE).number(c.id()).list(c.peerUrls(), ByteWriter::string);
             case MemberChange.Remove c -> out.octet(REMOVE).number(c.id());
+            case MemberChange.RemoveVoter c ->
+                out.octet(REMOVE_VOTER)
+                        .number(c.id())
+                        .list(c.active(), ByteWriter::number)
+                        .list(c.inactive(), ByteWriter::number);
             case MemberChange.KeepOnly c -> out.octet(KEEP_ONLY).number(c.id());
         }
         out.list(command.founders(), MemberCodec::write).flag(command.strict());
@@ -62,6 +68,9 @@ final class MemberCodec {
                     case PROMOTE -> new MemberChange.Promote(in.number());
                     case MOVE -> new MemberChange.Move(in.number(), in.list(ByteReader::string));
                     case REMOVE -> new MemberChange.Remove(in.number());
+                    case REMOVE_VOTER ->
+                        new MemberChange.RemoveVoter(
+                                in.number(), in.list(ByteReader::number), in.list(ByteReader::number));
                     case KEEP_ONLY -> new MemberChange.KeepOnly(in.number());
                     default -> throw in.malformed("has a change of members of unknown kind " + kind);
                 };

@@ -141,7 +141,8 @@ final class NaiveKeyspace {
                     members = ruling.members();
                     index++;
                     if (known != null
-                            && c.change() instanceof MemberChange.Remove
+                            && (c.change() instanceof MemberChange.Remove
+                                    || c.change() instanceof MemberChange.RemoveVoter)
                             && !known.name().isEmpty()) {
                         items.remove(Key.of("/_etcd/machines").child(known.name()));
                     } else if (known != null && c.change() instanceof MemberChange.Move) {
@@ -173,6 +174,7 @@ final class NaiveKeyspace {
             case MemberChange.Promote promote -> promote.id();
             case MemberChange.Move move -> move.id();
             case MemberChange.Remove remove -> remove.id();
+            case MemberChange.RemoveVoter remove -> remove.id();
             case MemberChange.KeepOnly keep -> keep.id();
         };
     }

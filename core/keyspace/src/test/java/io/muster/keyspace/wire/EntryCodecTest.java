@@ -92,6 +92,7 @@ class EntryCodecTest {
                 new MemberChange.AddLearner(member, 2),
                 new MemberChange.Promote(-2),
                 new MemberChange.Remove(7),
+                new MemberChange.RemoveVoter(7, List.of(7L, -2L), List.of(9L)),
                 new MemberChange.KeepOnly(8));
         List<Command> batch = changes.stream()
                 .<Command>map(change -> new Command.ChangeMembers(change, List.of(member), false))
@@ -134,8 +135,9 @@ class EntryCodecTest {
 
     @Test
     void anotherFormatIsNamed() {
-        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {9, 0}, 0));
-        assertEquals("batch of commands has format 9, this build reads 7: use the build that wrote it", e.getMessage());
+        var e = assertThrows(MalformedBytesException.class, () -> EntryCodec.decodeBatch(new byte[] {99, 0}, 0));
+        assertEquals(
+                "batch of commands has format 99, this build reads 9: use the build that wrote it", e.getMessage());
     }
 
     @Test

@@ -142,7 +142,11 @@ public final class EtcdFlags {
                 obeyed("discovery-proxy", TEXT, "", "HTTP proxy for requests to the discovery service"),
                 obeyed("discovery-srv", TEXT, "", "DNS domain whose SRV records list the initial members"),
                 obeyed("discovery-srv-name", TEXT, "", "suffix of the SRV service names, as in _etcd-server-NAME"),
-                obeyed("strict-reconfig-check", SWITCH, "false", "reject reconfigurations that would lose quorum"),
+                obeyed(
+                        "strict-reconfig-check",
+                        SWITCH,
+                        "false",
+                        "reject reconfigurations that would lose quorum; v3 calls are checked unless this is explicitly false"),
                 obeyed("force-new-cluster", SWITCH, "false", "start a new single-member cluster from existing data"));
     }
 

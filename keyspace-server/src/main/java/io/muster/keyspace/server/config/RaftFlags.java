@@ -4,6 +4,7 @@ import io.muster.api.Dialect;
 import io.muster.common.flags.Durations;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.member.RaftSettings;
+import io.muster.member.ReconfigCheck;
 import io.muster.member.health.CheckSettings;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -31,9 +32,16 @@ record RaftFlags(FlagValues values, Consumer<String> faults) {
                 election,
                 snapshotCount(),
                 watchHistory(),
-                values.isOn("strict-reconfig-check"),
+                reconfigCheck(),
                 maxClusterVersion(),
                 new CheckSettings(scanPause(), checksAtStart()));
+    }
+
+    private ReconfigCheck reconfigCheck() {
+        if (!values.isGiven("strict-reconfig-check")) {
+            return ReconfigCheck.V3_ONLY;
+        }
+        return values.isOn("strict-reconfig-check") ? ReconfigCheck.ALL : ReconfigCheck.NONE;
     }
 
     // In etcd, zero and negative values turn the check off. Here they select the default.

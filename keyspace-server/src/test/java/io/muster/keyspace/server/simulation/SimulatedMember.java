@@ -12,6 +12,7 @@ import io.muster.member.Member;
 import io.muster.member.MemberProbe;
 import io.muster.member.MemberSettings;
 import io.muster.member.RaftSettings;
+import io.muster.member.ReconfigCheck;
 import io.muster.member.cluster.Membership;
 import io.muster.member.health.CheckSettings;
 import io.muster.member.health.Heap;
@@ -313,7 +314,7 @@ final class SimulatedMember {
                         Duration.ofSeconds(1),
                         SNAPSHOT_COUNT,
                         WATCH_HISTORY,
-                        false,
+                        ReconfigCheck.V3_ONLY,
                         maxVersion,
                         CheckSettings.DEFAULT),
                 PeerPort.of(List.of(), null),

@@ -21,7 +21,8 @@ final class MemberErrors {
             case PEER_URL_TAKEN -> V3Error.PEER_URL_EXISTS.result();
             case ID_TAKEN -> V3Error.MEMBER_EXISTS.result();
             case UNKNOWN, REMOVED -> V3Error.MEMBER_NOT_FOUND.result();
-            case TOO_FEW_STARTED -> V3Error.NOT_ENOUGH_STARTED.result();
+            case TOO_FEW_STARTED, LAST_VOTER -> V3Error.NOT_ENOUGH_STARTED.result();
+            case UNHEALTHY -> V3Error.UNHEALTHY.result();
             case TOO_MANY_LEARNERS -> V3Error.TOO_MANY_LEARNERS.result();
             case NOT_A_LEARNER -> V3Error.MEMBER_NOT_LEARNER.result();
             case LEARNER_NOT_READY -> V3Error.LEARNER_NOT_READY.result();

@@ -148,7 +148,7 @@ public final class V3ClusterService implements V3Service {
                     return denied != null
                             ? completedFuture(denied.<List<Member>>result())
                             : context.member()
-                                    .change(change)
+                                    .changeForV3(change)
                                     .thenApply(outcome -> MemberErrors.ofChange(outcome, this::members));
                 }));
     }

@@ -103,6 +103,16 @@ class V3ClusterServiceTest {
     }
 
     @Test
+    void changesThatCostTheQuorumHaveEtcdsErrors() {
+        assertEquals(V3Error.NOT_ENOUGH_STARTED, client.error(remove(1)));
+        long second = cluster.members().join(1);
+        cluster.members().stop(cluster.members().join(1));
+
+        assertEquals(V3Error.UNHEALTHY, client.error(remove(second)));
+        assertEquals(V3Error.UNHEALTHY, client.error(add(url, false)));
+    }
+
+    @Test
     void learnerServesOnlyStatusAndSerializableRangesUntilItIsPromoted() {
         client.put("a", "1");
         long id = cluster.members().addLearner(1);
