@@ -27,7 +27,7 @@ class SlowDiskIT {
     private Path directory;
 
     @Test
-    void aLeaderWhoseDiskIsSlowSaysSoAndStaysTheLeader() throws IOException {
+    void aLeaderWhoseDiskIsSlowSaysSoAndIsReplaced() throws IOException {
         Tool.requireStrace();
         List<String> program = List.of(
                 Image.current().program("keyspace-server").toString(),
@@ -49,13 +49,14 @@ class SlowDiskIT {
                                 .contains("the disk is slow: writing to the log took "));
                 assertTrue(
                         client.get("/metrics").body().lines().anyMatch(SlowDiskIT::tellsOfASlowDisk), health::toString);
-                Reply reply = write.join();
-                assertTrue(reply.ok(), reply::toString);
+                V2Client follower = cluster.client((leader + 1) % 3);
+                Eventually.await("an election", LIMIT, () -> term(follower) > term);
+                assertTrue(follower.set("/b", "2").ok());
+                var _ = write.join();
                 assertTrue(strace.output().contains("(DELAYED)"), strace::output);
             }
-            assertTrue(client.set("/b", "2").ok());
-            assertTrue(client.leads());
-            assertEquals(term, term(client));
+            Eventually.await("the former leader to follow", LIMIT, () -> !client.leads());
+            assertTrue(client.set("/c", "3").ok());
         }
     }
 

@@ -1,6 +1,9 @@
 package io.muster.consensus;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -11,27 +14,30 @@ final class DiskWait {
     /// The wait from which a disk is reported as slow.
     static final Duration SLOW = Duration.ofSeconds(1);
 
-    // The time for which a slow disk is still reported after the wait.
-    private static final long REMEMBERED_NANOS = Duration.ofSeconds(10).toNanos();
+    /// How long a wait counts after its end.
+    static final Duration RECENT = Duration.ofSeconds(10);
+
+    private static final int FSYNCS_KEPT = 5;
     private static final Logger LOG = LoggerFactory.getLogger(DiskWait.class);
 
     private final EngineClock clock;
-    private final long heldNanosMax;
     private final LongSupplier nanoTime;
     private volatile boolean waiting;
     private volatile long sinceNanos;
     private volatile long lastSlowNanos;
     private volatile long lastSlowEnd;
+    private final Deque<Wait> fsyncs = new ArrayDeque<>();
+    private long lastWaitNanos;
+
+    private record Wait(long nanos, long endNanos) {}
 
     /// @param clock the clock to stop while the disk keeps the thread from receiving heartbeats, so that
     ///     other members do not seem silent
-    /// @param heldMax the longest time for which the clock stops
     /// @param nanoTime a monotonic clock in nanoseconds
-    DiskWait(EngineClock clock, Duration heldMax, LongSupplier nanoTime) {
+    DiskWait(EngineClock clock, LongSupplier nanoTime) {
         this.clock = clock;
-        this.heldNanosMax = heldMax.toNanos();
         this.nanoTime = nanoTime;
-        this.lastSlowEnd = nanoTime.getAsLong() - REMEMBERED_NANOS;
+        this.lastSlowEnd = nanoTime.getAsLong() - RECENT.toNanos();
     }
 
     void begin() {
@@ -43,14 +49,49 @@ final class DiskWait {
         long now = nanoTime.getAsLong();
         long waited = now - sinceNanos;
         if (waited > clock.heartbeatNanos()) {
-            clock.skip(Math.min(waited, heldNanosMax));
+            clock.skip(waited);
         }
         if (waited > SLOW.toNanos()) {
             lastSlowNanos = waited;
             lastSlowEnd = now;
             LOG.warn("the disk was slow: writing to the log took {} ms", waited / 1_000_000);
         }
+        lastWaitNanos = waited;
         waiting = false;
+    }
+
+    /// Records that the wait which has just ended included an fsync. For the engine's thread, as are the figures.
+    void fsynced() {
+        if (fsyncs.size() == FSYNCS_KEPT) {
+            fsyncs.removeFirst();
+        }
+        fsyncs.add(new Wait(lastWaitNanos, nanoTime.getAsLong()));
+    }
+
+    /// The length of the last fsync; zero unless it was recent.
+    Duration lastFsync() {
+        return Duration.ofNanos(fsyncs.isEmpty() || !isRecent(fsyncs.getLast()) ? 0 : fsyncs.getLast().nanos);
+    }
+
+    /// The time since the last fsync; at least [#RECENT] if there was none.
+    Duration sinceFsync() {
+        return fsyncs.isEmpty() ? RECENT : Duration.ofNanos(nanoTime.getAsLong() - fsyncs.getLast().endNanos);
+    }
+
+    /// The length that the last fsync and most of the last few have reached, so one outlier does not count.
+    Duration usualFsync() {
+        long median = fsyncs.stream()
+                .filter(this::isRecent)
+                .map(Wait::nanos)
+                .sorted(Comparator.reverseOrder())
+                .skip(FSYNCS_KEPT / 2)
+                .findFirst()
+                .orElse(0L);
+        return Duration.ofNanos(Math.min(median, lastFsync().toNanos()));
+    }
+
+    private boolean isRecent(Wait fsync) {
+        return nanoTime.getAsLong() - fsync.endNanos < RECENT.toNanos();
     }
 
     /// The length of the present wait; zero when there is none.
@@ -65,7 +106,7 @@ final class DiskWait {
         if (now.compareTo(SLOW) > 0) {
             return now;
         }
-        boolean recent = nanoTime.getAsLong() - lastSlowEnd < REMEMBERED_NANOS;
+        boolean recent = nanoTime.getAsLong() - lastSlowEnd < RECENT.toNanos();
         return recent ? Duration.ofNanos(lastSlowNanos) : Duration.ZERO;
     }
 }

@@ -132,6 +132,7 @@ final class EngineStore implements RaftStore {
 
     @Override
     public void flush() {
+        boolean writes = firstUnflushed != Long.MAX_VALUE || applied.getAsLong() > loggedApplied;
         onDisk(log -> {
             long index = applied.getAsLong();
             if (index > loggedApplied) {
@@ -141,6 +142,20 @@ final class EngineStore implements RaftStore {
             log.flush();
             firstUnflushed = Long.MAX_VALUE;
         });
+        if (writes) {
+            wait.fsynced();
+        }
+    }
+
+    /// Measures an fsync, by repeating the record of the applied index.
+    void probe() {
+        if (loggedApplied > 0 && hasRoomFor(0, 1)) {
+            onDisk(log -> {
+                log.append(new LogRecord.Committed(loggedApplied));
+                log.flush();
+            });
+            wait.fsynced();
+        }
     }
 
     /// Flushes unless this entry is durable. A leader may apply an entry before its own log has it on disk.

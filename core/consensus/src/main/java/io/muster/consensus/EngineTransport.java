@@ -6,7 +6,7 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.transport.Transport;
 import java.util.function.BiFunction;
-import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /// The transport that sends the engine's messages as frames and passes them to the meter. It holds back the
@@ -18,11 +18,11 @@ final class EngineTransport implements Transport {
     private final GrantedVote vote;
     private final RedundantResponses responses;
     private final BiFunction<Long, RaftMessage, RaftMessage> instead;
-    private final BooleanSupplier mayStand;
+    private final Predicate<RaftMessage> mayStand;
     private final UnaryOperator<RaftMessage> limited;
 
     /// @param instead gives the message to send to a member in place of the engine's
-    /// @param mayStand whether this member may request votes
+    /// @param mayStand whether this member may send a request for votes
     /// @param limited gives the response that this member may send instead of the engine's
     EngineTransport(
             Outbox outbox,
@@ -30,7 +30,7 @@ final class EngineTransport implements Transport {
             GrantedVote vote,
             RedundantResponses responses,
             BiFunction<Long, RaftMessage, RaftMessage> instead,
-            BooleanSupplier mayStand,
+            Predicate<RaftMessage> mayStand,
             UnaryOperator<RaftMessage> limited) {
         this.mayStand = mayStand;
         this.limited = limited;
@@ -52,9 +52,7 @@ final class EngineTransport implements Transport {
     void send(long to, RaftMessage wanted) {
         RaftMessage message = limited.apply(wanted);
         boolean asksForVote = message instanceof PreVoteRequest || message instanceof VoteRequest;
-        if (vote.holdsBack(to, message)
-                || (asksForVote && !mayStand.getAsBoolean())
-                || responses.isRedundant(message)) {
+        if (vote.holdsBack(to, message) || (asksForVote && !mayStand.test(message)) || responses.isRedundant(message)) {
             return;
         }
         appends.sent(to, message, outbox.send(to, MessageWriter.encode(message)));

@@ -24,7 +24,8 @@ public final class FrameKind {
     /// Response: the index cannot be determined. Contains the number.
     public static final byte READ_INDEX_REFUSED = 6;
 
-    /// Heartbeat of a member whose disk keeps the engine from sending one. Contains the term, 4 bytes.
+    /// Heartbeat of a member whose disk keeps the engine from sending one. Contains the term (4 bytes) and
+    /// the milliseconds that it has waited (8 bytes), which releases before 0.3.0 omit and ignore.
     public static final byte SLOW_DISK_HEARTBEAT = 7;
 
     /// Report that the sender is short of disk space, or of memory when [#OF_MEMORY] follows. Earlier
@@ -43,6 +44,9 @@ public final class FrameKind {
 
     /// Response of a leader. Contains the number and 1 byte, which is 1 when the learner is in sync.
     public static final byte LEARNER_SYNC_IS = 13;
+
+    /// Report that committed entries wait for the sender's v3 store. Contains the milliseconds, 8 bytes. Version 4.
+    public static final byte APPLY_DELAY = 14;
 
     /// Request to a voter before a membership change, from cluster version 4 on. Contains the number and the ID of the
     /// member to remove, or 0.

@@ -1,6 +1,7 @@
 package io.muster.consensus;
 
 import io.microraft.RaftNode;
+import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.RaftMessage;
 import io.muster.host.loop.Scheduler;
 import io.muster.storage.Halt;
@@ -42,6 +43,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final LeaderAppends leaderAppends;
     private final DiskWait diskWait;
     private final SlowDiskHeartbeat heartbeat;
+    private final SlowDiskLeadership leadership;
     private final StateTransfer transfer;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
@@ -74,7 +76,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.thread =
                 new EngineThread(scheduler.newLoop("raft-" + Long.toHexString(self), this::halt), clock, this::delayed);
         this.machine = new EngineStateMachine(replica, this::halt, this::groupMayHaveChanged, this::applied);
-        this.diskWait = new DiskWait(clock, settings.diskWaitMax(), scheduler::nanoTime);
+        this.diskWait = new DiskWait(clock, scheduler::nanoTime);
         this.store = new EngineStore(storage, diskWait, this::halt, machine::applied);
         Storage.Recovered recovered = storage.recovered();
         RaftNode.RaftNodeBuilder builder = RaftNode.newBuilder()
@@ -100,6 +102,8 @@ public final class MicroRaftEngine implements RaftEngine {
         this.lostLeader = new LostLeader(node);
         this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
         this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
+        this.leadership = new SlowDiskLeadership(
+                node, clock, settings, store, diskWait, replica, outbox, new PeerDelays(scheduler::nanoTime));
         this.transfer = new StateTransfer(
                 node,
                 thread,
@@ -124,6 +128,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 () -> {
                     lostLeader.tick();
                     silentVoters.tick();
+                    leadership.tick();
                     transfer.tick();
                     watchdog.progressed();
                     store.noteApplied();
@@ -246,13 +251,26 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     // In Raft, a member may vote before it knows that it is a voter, but it may not stand for election.
-    private boolean mayStand() {
+    private boolean mayStand(RaftMessage request) {
+        if (request instanceof PreVoteRequest && leadership.defersElection()) {
+            return false;
+        }
         return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
     }
 
     @Override
-    public void receiveHeartbeat(long from, int term) {
-        thread.submit(() -> heartbeat.received(from, term));
+    public void receiveHeartbeat(long from, int term, Duration waited) {
+        thread.submit(() -> leadership.heartbeatReceived(from, term, waited));
+    }
+
+    @Override
+    public void receiveApplyDelay(long from, Duration delay) {
+        thread.submit(() -> leadership.applyDelayReceived(from, delay));
+    }
+
+    @Override
+    public Duration diskWait() {
+        return diskWait.current();
     }
 
     @Override
@@ -308,8 +326,13 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public CompletableFuture<Boolean> handOver(LongPredicate suited) {
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        thread.submit(() -> Handover.start(node, outbox, suited, result));
+        thread.submit(() -> Handover.start(node, outbox, leadership.preferHealthy(suited), result));
         return result;
+    }
+
+    @Override
+    public void handOverIfSlow(LongPredicate suited) {
+        leadership.handOverIfSlow(suited);
     }
 
     @Override

@@ -47,7 +47,12 @@ public interface RaftEngine extends AutoCloseable {
     void receive(long from, ByteBuffer bytes, Supplier<Trust> trust);
 
     /// Handles a heartbeat of a member whose disk is slow.
-    void receiveHeartbeat(long from, int term);
+    ///
+    /// @param waited how long it has waited for its disk; zero when unknown
+    void receiveHeartbeat(long from, int term, Duration waited);
+
+    /// Handles a member's report of its [Replica#applyDelay].
+    void receiveApplyDelay(long from, Duration delay);
 
     /// Runs a task repeatedly on the engine's thread, with this pause in between.
     void repeat(Runnable task, Duration pause);
@@ -73,6 +78,12 @@ public interface RaftEngine extends AutoCloseable {
     ///
     /// @param suited whether a member may become the leader
     CompletableFuture<Boolean> handOver(LongPredicate suited);
+
+    /// Hands leadership over if this member's WAL or v3 store is slow, and a quorum of other members is faster. Call
+    /// often, on the engine's thread.
+    ///
+    /// @param suited whether a member may become the leader
+    void handOverIfSlow(LongPredicate suited);
 
     /// The index of the last entry, or of the snapshot when no entry follows it.
     long lastIndex();
@@ -102,6 +113,9 @@ public interface RaftEngine extends AutoCloseable {
 
     /// The length of the log's present or recent wait for the disk, if the disk was slow; otherwise zero.
     Duration slowDisk();
+
+    /// The length of the log's present wait for the disk; zero when there is none.
+    Duration diskWait();
 
     /// Tells how long the engine's thread has made no progress.
     EngineWatchdog watchdog();

@@ -4,6 +4,7 @@ import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.function.BooleanSupplier;
 
@@ -44,6 +45,11 @@ public interface Replica {
     /// Whether committed entries wait to be applied outside of the engine's thread. The log then takes no more.
     default boolean isBacklogged() {
         return false;
+    }
+
+    /// How long the oldest of those entries has waited; zero when none does.
+    default Duration applyDelay() {
+        return Duration.ZERO;
     }
 
     /// Loads the part of a received snapshot that is kept on disk, before [#load] gets the rest.

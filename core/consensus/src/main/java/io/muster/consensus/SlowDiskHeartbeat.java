@@ -11,8 +11,9 @@ import org.slf4j.LoggerFactory;
 /// The heartbeats of a member whose disk keeps the engine's thread waiting. The engine sends and answers
 /// none during that time, so each second of a slow disk would cost the group its leader.
 ///
-/// Such a heartbeat only shows that the member is alive: it commits no entries and confirms no reads. The
-/// heartbeats end after a few election timeouts, because a leader with a dead disk is of no use.
+/// Such a heartbeat only shows that the member is alive and how long it has waited: it commits no entries and
+/// confirms no reads. [SlowDiskLeadership] decides whether it counts. The heartbeats end after a few election
+/// timeouts, because a member with a dead disk is of no use.
 final class SlowDiskHeartbeat implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SlowDiskHeartbeat.class);
 
@@ -48,13 +49,6 @@ final class SlowDiskHeartbeat implements AutoCloseable {
                 interval);
     }
 
-    /// Handles a heartbeat from another member. For the engine's thread.
-    void received(long from, int term) {
-        if (term == node.term()) {
-            node.heartbeatReceived(new MemberEndpoint(from), clock.millis());
-        }
-    }
-
     @Override
     public void close() {
         loop.stopNow();
@@ -63,7 +57,7 @@ final class SlowDiskHeartbeat implements AutoCloseable {
     private void tick() {
         Duration waiting = wait.current();
         if (waiting.toNanos() > clock.heartbeatNanos() && waiting.compareTo(most) < 0) {
-            AbsentVoter.without(node.node().getCommittedMembers().getMembers()).forEach(this::send);
+            AbsentVoter.without(node.node().getCommittedMembers().getMembers()).forEach(to -> send(to, waiting));
         }
         boolean slow = waiting.compareTo(DiskWait.SLOW) > 0;
         if (slow && !logged) {
@@ -72,10 +66,11 @@ final class SlowDiskHeartbeat implements AutoCloseable {
         logged = slow;
     }
 
-    private void send(RaftEndpoint to) {
-        ByteBuffer frame = Outbox.newFrame(5)
+    private void send(RaftEndpoint to, Duration waiting) {
+        ByteBuffer frame = Outbox.newFrame(13)
                 .put(FrameKind.SLOW_DISK_HEARTBEAT)
                 .putInt(node.node().getTerm().getTerm())
+                .putLong(waiting.toMillis())
                 .flip();
         if (!to.equals(node.node().getLocalEndpoint())) {
             outbox.send(MemberEndpoint.idOf(to), frame);

@@ -113,7 +113,7 @@ class EngineTransportTest {
                 vote,
                 new RedundantResponses(Duration.ofMillis(100), () -> nanos),
                 (_, message) -> message,
-                () -> mayStand,
+                _ -> mayStand,
                 message -> message);
     }
 }

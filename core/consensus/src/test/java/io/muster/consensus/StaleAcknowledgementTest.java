@@ -48,8 +48,7 @@ class StaleAcknowledgementTest {
         MemberInfo self = new MemberInfo(1, "m1", List.of(), List.of());
         DataDir dataDir = DataDir.open(root, null, new MemberIdentity(0xC1, 1, List.of(self)));
         try (Storage storage = Storage.open(dataDir, new FileDisk(), SegmentSizes.DEFAULT, Retention.DEFAULT)) {
-            DiskWait wait = new DiskWait(
-                    new EngineClock(Duration.ofHours(1), System::nanoTime), Duration.ofHours(1), System::nanoTime);
+            DiskWait wait = new DiskWait(new EngineClock(Duration.ofHours(1), System::nanoTime), System::nanoTime);
             EngineStore store = new EngineStore(storage, wait, halts::add, () -> 0);
             SnapshotBoundary boundary = new SnapshotBoundary(bench.inner(), (_, answer) -> bench.sent.add(answer));
             new MessageFilter(

@@ -97,8 +97,7 @@ class VoteOnDiskTest {
         Consumer<Throwable> halt = fault -> {
             throw new AssertionError("halted", fault);
         };
-        DiskWait wait = new DiskWait(
-                new EngineClock(Duration.ofHours(1), System::nanoTime), Duration.ofHours(1), System::nanoTime);
+        DiskWait wait = new DiskWait(new EngineClock(Duration.ofHours(1), System::nanoTime), System::nanoTime);
         return new EngineStore(storage, wait, halt, () -> 0);
     }
 }

@@ -6,6 +6,7 @@ import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 
 /// What other members send, handed to the part that it is for.
 record MemberFrames(
@@ -22,7 +23,10 @@ record MemberFrames(
             byte kind = frame.get();
             switch (kind) {
                 case FrameKind.MESSAGE -> engine.receive(from, frame);
-                case FrameKind.SLOW_DISK_HEARTBEAT -> engine.receiveHeartbeat(from, frame.getInt());
+                case FrameKind.SLOW_DISK_HEARTBEAT ->
+                    engine.receiveHeartbeat(
+                            from, frame.getInt(), frame.hasRemaining() ? delayIn(frame) : Duration.ZERO);
+                case FrameKind.APPLY_DELAY -> engine.receiveApplyDelay(from, delayIn(frame));
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
                 case FrameKind.CHECKSUM -> checks.received(from, frame);
                 case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());
@@ -34,6 +38,10 @@ record MemberFrames(
         } catch (BufferUnderflowException e) {
             throw new IllegalArgumentException("truncated frame", e);
         }
+    }
+
+    private static Duration delayIn(ByteBuffer frame) {
+        return Duration.ofMillis(frame.getLong());
     }
 
     private void receiveShortage(long from, ByteBuffer frame) {

@@ -277,5 +277,6 @@ final class MemberParts {
         expiry.tick();
         members.tick();
         checks.tick();
+        engine.handOverIfSlow(member -> !space.isShort(member));
     }
 }

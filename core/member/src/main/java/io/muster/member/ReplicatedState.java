@@ -17,6 +17,7 @@ import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
 import java.io.IOException;
 import java.io.InputStream;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +103,11 @@ final class ReplicatedState implements Replica {
     @Override
     public boolean isBacklogged() {
         return v3 != null && v3.isBacklogged();
+    }
+
+    @Override
+    public Duration applyDelay() {
+        return v3 == null ? Duration.ZERO : v3.applyDelay();
     }
 
     @Override

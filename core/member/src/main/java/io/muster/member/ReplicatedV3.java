@@ -22,6 +22,8 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DamagedStoreException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -122,6 +124,11 @@ final class ReplicatedV3 implements V3Log {
     @Override
     public long diskBytes() {
         return applier.data().diskBytes();
+    }
+
+    @Override
+    public Duration stall() {
+        return Collections.max(List.of(setup.engine().diskWait(), applier.delay()));
     }
 
     private boolean isCapable() {

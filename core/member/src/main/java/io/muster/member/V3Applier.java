@@ -58,6 +58,8 @@ final class V3Applier {
     private final Timer commits;
     private final List<V3Log.Listener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong backlog = new AtomicLong();
+    // When each waiting entry was queued.
+    private final Queue<Long> queuedNanos = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
     // The open whole snapshots, whose views keep purged rows on disk.
@@ -120,6 +122,7 @@ final class V3Applier {
         }
         long weight = entry.weight();
         backlog.addAndGet(weight);
+        queuedNanos.add(setup.machine().scheduler().nanoTime());
         lastQueued = Math.max(lastQueued, entry.index());
         if (entry.v2Auth() && V3Data.enablesAuth(entry)) {
             enabledUnderV2Auth = entry.index();
@@ -129,6 +132,7 @@ final class V3Applier {
                 applyNow(entry, results, replaying);
             }
             backlog.addAndGet(-weight);
+            queuedNanos.remove();
         };
         if (replaying) {
             jobs.runOrAdd(job);
@@ -193,6 +197,14 @@ final class V3Applier {
     /// Roughly the bytes of the entries that wait.
     long backlog() {
         return backlog.get();
+    }
+
+    /// How long the oldest waiting entry has waited.
+    Duration delay() {
+        Long since = queuedNanos.peek();
+        return since == null
+                ? Duration.ZERO
+                : Duration.ofNanos(setup.machine().scheduler().nanoTime() - since);
     }
 
     /// See [V3Jobs#obstacle].

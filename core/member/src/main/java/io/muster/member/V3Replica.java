@@ -13,6 +13,7 @@ import io.muster.member.v3.V3Log;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
 import io.muster.storage.Storage;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -117,6 +118,11 @@ final class V3Replica {
     boolean isBacklogged() {
         V3Applier used = applier;
         return used != null && used.backlog() > backlogMax;
+    }
+
+    Duration applyDelay() {
+        V3Applier used = applier;
+        return used == null ? Duration.ZERO : used.delay();
     }
 
     /// Whether the store has entries that the engine has not applied: after a crash, or from a snapshot.

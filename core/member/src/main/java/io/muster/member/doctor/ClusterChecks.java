@@ -51,7 +51,7 @@ final class ClusterChecks {
                     "no quorum: " + reachable + " of " + voters.size() + " voters are reachable and have data, and "
                             + needed + " must agree",
                     reachable >= needed
-                            ? "run etcdctl doctor again after the election; if this persists, read the members' logs"
+                            ? remedyWithAQuorumReachable(voters)
                             : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
         }
         // A member that is joining gets its vote without further commands.
@@ -63,6 +63,20 @@ final class ClusterChecks {
                     voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
                     "add a member with etcd --join CLIENT-URLS, or remove one with etcdctl member remove ID");
         }
+    }
+
+    // Slow disks on a quorum cause no election, because no other leader would be faster.
+    private static String remedyWithAQuorumReachable(List<Observed> voters) {
+        List<String> slow = voters.stream()
+                .filter(each -> each.figures() != null
+                        && !each.figures().trouble().isEmpty()
+                        && !each.vitals().map(Vitals::refusesWrites).orElse(false))
+                .map(Observed::label)
+                .toList();
+        return slow.isEmpty()
+                ? "run etcdctl doctor again after the election; if this persists, read the members' logs"
+                : "repair or relieve the slow disk of " + String.join(", ", slow)
+                        + "; until then, use the other members if they are a quorum";
     }
 
     private void removedMembers() {

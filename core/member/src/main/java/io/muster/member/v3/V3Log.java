@@ -11,6 +11,7 @@ import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.backend.DamagedStoreException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -83,4 +84,7 @@ public interface V3Log {
     CompletableFuture<Result<Long>> defragment();
 
     long diskBytes();
+
+    /// How long this member's WAL or store has been holding up the present entries; zero when neither does.
+    Duration stall();
 }

@@ -157,8 +157,9 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     Mutation.returns("consensus.CommittedEntries", "compare", 0),
                     Mutation.returns("consensus.EngineStore", "persistAndFlushTerm", 0)));
 
-    static final List<PlantedBug> ALL =
-            Stream.concat(CORE.stream(), PlantedV3Bugs.all().stream()).toList();
+    static final List<PlantedBug> ALL = Stream.concat(
+                    CORE.stream(), Stream.concat(PlantedV3Bugs.all().stream(), PlantedSlowDiskBugs.all().stream()))
+            .toList();
 
     static PlantedBug bug(String name, String text, Mutation... mutations) {
         return new PlantedBug(name, text, List.of(mutations));

@@ -83,6 +83,7 @@ final class ScheduleGenerator {
         if (random.nextBoolean()) {
             useV3(millis);
         }
+        moves.addAll(SlowDiskMoves.generate(random, members, millis));
     }
 
     // Calls come in bursts, so that they overlap and closely follow each other's responses.

@@ -22,6 +22,7 @@ final class Simulation {
     private final World world;
     private final Operator operator;
     private int writes;
+    private @Nullable Move diskTrial;
 
     private Simulation(Schedule schedule) {
         this.schedule = schedule;
@@ -71,6 +72,9 @@ final class Simulation {
             world.check();
         }
         new Recovery(world, operator).run();
+        if (diskTrial != null) {
+            new DiskTrial(world, diskTrial).run();
+        }
     }
 
     private void perform(Move move) {
@@ -93,6 +97,14 @@ final class Simulation {
                     treat(member, move);
                 }
             }
+            case STALL_V3 -> {
+                SimulatedMember member = world.member(move.number(0));
+                if (member != null && member.isRunning()) {
+                    tell(move);
+                    member.process().stallV3(TimeUnit.MILLISECONDS.toNanos(move.number(1)));
+                }
+            }
+            case TRY_SLOW_WAL, TRY_STALLED_V3 -> diskTrial = move;
             case BLACKOUT -> {
                 tell(move);
                 world.members().forEach(SimulatedMember::losePower);

@@ -22,6 +22,8 @@ public final class SimulatedProcess implements Scheduler {
     private long pausedUntil;
     private boolean ended;
     private int v3TaskNanosMax = TASK_NANOS_MAX;
+    private long walNanos;
+    private long v3StalledUntil;
 
     /// @param afterTask called when a task has ended, outside the frames of the program
     public SimulatedProcess(Timeline timeline, RandomGenerator random, Runnable afterTask) {
@@ -59,6 +61,16 @@ public final class SimulatedProcess implements Scheduler {
         v3TaskNanosMax = Math.max(nanos, TASK_NANOS_MAX);
     }
 
+    /// Lets each fsync of the engine's loop take that much longer.
+    public void slowWal(long nanos) {
+        walNanos = nanos;
+    }
+
+    /// Lets the loop that writes the v3 store stand still.
+    public void stallV3(long nanos) {
+        v3StalledUntil = timeline.nanos() + nanos;
+    }
+
     public boolean isPaused() {
         return pausedUntil > timeline.nanos();
     }
@@ -70,7 +82,9 @@ public final class SimulatedProcess implements Scheduler {
             var _ = await(new CompletableFuture<>(), Duration.ofNanos(nanos));
             return;
         }
-        timeline.spend(nanos, owner -> owner instanceof Loop loop && loop.isIdleIn(this));
+        timeline.spend(
+                nanos + (current.name.startsWith("raft") ? walNanos : 0),
+                owner -> owner instanceof Loop loop && loop.isIdleIn(this));
     }
 
     @Override
@@ -85,7 +99,7 @@ public final class SimulatedProcess implements Scheduler {
 
     @Override
     public EventLoop newLoop(String name, Consumer<Throwable> onFault) {
-        return new Loop(name.startsWith("v3"), onFault);
+        return new Loop(name, onFault);
     }
 
     @Override
@@ -115,15 +129,15 @@ public final class SimulatedProcess implements Scheduler {
     private final class Loop implements EventLoop {
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private final Consumer<Throwable> onFault;
-        private final boolean forV3;
+        private final String name;
         private long busyUntil;
         private boolean started;
         private boolean awake;
         private boolean busy;
         private boolean stopped;
 
-        Loop(boolean forV3, Consumer<Throwable> onFault) {
-            this.forV3 = forV3;
+        Loop(String name, Consumer<Throwable> onFault) {
+            this.name = name;
             this.onFault = onFault;
         }
 
@@ -171,7 +185,8 @@ public final class SimulatedProcess implements Scheduler {
         private void wake() {
             if (started && !awake && !stopped && !ended && !tasks.isEmpty()) {
                 awake = true;
-                timeline.at(Math.max(busyUntil, pausedUntil), this, this::runNext);
+                long stalledUntil = name.equals("v3-apply") ? v3StalledUntil : 0;
+                timeline.at(Math.max(Math.max(busyUntil, pausedUntil), stalledUntil), this, this::runNext);
             }
         }
 
@@ -196,7 +211,7 @@ public final class SimulatedProcess implements Scheduler {
                 current = before;
                 busy = false;
             }
-            busyUntil = timeline.nanos() + random.nextInt(forV3 ? v3TaskNanosMax : TASK_NANOS_MAX);
+            busyUntil = timeline.nanos() + random.nextInt(name.startsWith("v3") ? v3TaskNanosMax : TASK_NANOS_MAX);
             wake();
             if (before == null) {
                 afterTask.run();

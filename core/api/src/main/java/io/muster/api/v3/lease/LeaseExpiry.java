@@ -10,6 +10,7 @@ import io.muster.grpc.log.LeaseTimeLeft;
 import io.muster.grpc.log.V3Command;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -20,6 +21,8 @@ final class LeaseExpiry {
 
     // A longer time between two ticks means that the process was paused.
     private static final long PAUSE_MILLIS = 2000;
+    // A stall of all disks causes no election, but keepalives time out.
+    private static final Duration OUTAGE = Duration.ofSeconds(5);
 
     private final V3Context context;
     private final LeaseTimers timers;
@@ -29,7 +32,7 @@ final class LeaseExpiry {
     // The term and the time of the last tick at which the member had a leader.
     private long term;
     private long servedMillis;
-    private boolean interrupted;
+    private volatile boolean interrupted;
 
     private volatile boolean underWay;
     private volatile boolean writesFail;
@@ -47,6 +50,9 @@ final class LeaseExpiry {
     void tick() {
         RaftStatus status = context.member().status();
         boolean leads = status.role() == MemberRole.LEADER;
+        if (leads && context.log().stall().compareTo(OUTAGE) > 0) {
+            writesFail = true;
+        }
         if (status.leaderId() == 0 || (leads && writesFail)) {
             interrupted = true;
             if (leads && !underWay) {
@@ -78,6 +84,7 @@ final class LeaseExpiry {
                 .linearize()
                 .thenCompose(confirmed -> {
                     if (!(confirmed instanceof Result.Ok)
+                            || interrupted
                             || !context.isLeader()
                             || context.member().status().term() != inTerm) {
                         writesFail = confirmed instanceof Result.Failed;

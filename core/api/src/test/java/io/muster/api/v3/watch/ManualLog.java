@@ -11,6 +11,7 @@ import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.MemoryBackend;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,6 +100,11 @@ public final class ManualLog implements V3Log {
     @Override
     public CompletableFuture<Result<Long>> defragment() {
         return CompletableFuture.completedFuture(Result.of(0L));
+    }
+
+    @Override
+    public Duration stall() {
+        return Duration.ZERO;
     }
 
     @Override

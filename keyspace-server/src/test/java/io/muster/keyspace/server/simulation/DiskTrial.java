@@ -1,0 +1,168 @@
+package io.muster.keyspace.server.simulation;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.muster.grpc.v3.LeaseGrantRequest;
+import io.muster.grpc.v3.LeaseKeepAliveRequest;
+import io.muster.grpc.v3.LeaseKeepAliveResponse;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.mvcc.api.Result;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// The liveness checks for slow disks. They need a cluster without other faults, so they follow the [Recovery].
+///
+/// - While the healthy voters are a quorum, they soon commit at their own speed, and a lease survives.
+/// - There is no election unless the leader is sick and the healthy voters are a quorum.
+final class DiskTrial {
+    // Members remember each other's earlier delays for less than this.
+    private static final long SETTLE_MILLIS = 16_000;
+    private static final long TRIAL_MILLIS = 10_000;
+    private static final int USUAL_NANOS = 5_000_000;
+    private static final long WRITE_INTERVAL_MILLIS = 250;
+    // Less than the shortest slow fsync.
+    private static final long WRITE_MILLIS = 400;
+    // An election replaces a leader whose fsync takes this long. A faster one must first notice that it is slow.
+    private static final long BLOCKING_MILLIS = 3_000;
+    private static final long ELECTION_MILLIS = 4_000;
+    private static final long HANDOVER_MILLIS = 7_000;
+    private static final long LEASE = 0x7121a1;
+    private static final long TTL_MILLIS = 6_000;
+    private static final long RENEWAL_MILLIS = TTL_MILLIS / 3;
+
+    private final World world;
+    private final Move move;
+    private long beginNanos;
+
+    DiskTrial(World world, Move move) {
+        this.world = world;
+        this.move = move;
+    }
+
+    void run() {
+        world.network().takes(USUAL_NANOS);
+        world.members().forEach(member -> member.forceTakes(USUAL_NANOS));
+        world.runUntil(world.timeline().nanos() + nanos(SETTLE_MILLIS));
+        List<SimulatedMember> voters = votersFromTheLeader();
+        if (voters.size() < 3) {
+            return;
+        }
+        SimulatedMember leader = voters.getFirst();
+        long term = leader.member().status().term();
+        Collections.rotate(voters, -move.number(1));
+        List<SimulatedMember> sick = voters.subList(0, Math.min(move.number(0), voters.size()));
+        boolean healthyQuorum = voters.size() - sick.size() > voters.size() / 2;
+        SimulatedMember client = voters.getLast();
+
+        beginNanos = world.timeline().nanos();
+        voters.forEach(world.v3()::servicesOf);
+        var grant = LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(TTL_MILLIS / 1000);
+        expect(client, -1_000, grant.build(), 1_000, _ -> true, "a lease is not granted");
+        at(0, () -> {
+            world.tell(move.text());
+            sick.forEach(this::sicken);
+        });
+        write(client, healthyQuorum ? failoverMillis(sick.contains(leader)) : TRIAL_MILLIS);
+        if (healthyQuorum) {
+            keepAlive(client);
+        }
+        world.runUntil(time(TRIAL_MILLIS + TTL_MILLIS / 2));
+        world.check();
+
+        boolean elected =
+                voters.stream().anyMatch(member -> member.member().status().term() != term);
+        if (elected && !(healthyQuorum && sick.contains(leader))) {
+            throw new Violation("slow disks caused an election, although no quorum is faster than the leader");
+        }
+    }
+
+    // Empty unless all voters run at the latest cluster version, which a lost response to an addition prevents.
+    private List<SimulatedMember> votersFromTheLeader() {
+        SimulatedMember leader = world.members().stream()
+                .filter(SimulatedMember::isLeader)
+                .findFirst()
+                .orElse(null);
+        if (leader == null || leader.history().log().image().cluster().version() < ClusterRecord.LATEST_VERSION) {
+            return List.of();
+        }
+        List<SimulatedMember> voters = new ArrayList<>(world.members());
+        voters.removeIf(
+                member -> !member.isRunning() || !leader.member().voters().contains(member.id()));
+        Collections.rotate(voters, -voters.indexOf(leader));
+        return voters.size() == leader.member().voters().size() ? voters : List.of();
+    }
+
+    private void sicken(SimulatedMember member) {
+        if (move.kind() == Move.Kind.TRY_SLOW_WAL) {
+            member.process().slowWal(nanos(move.number(2)));
+        } else {
+            member.process().stallV3(nanos(2 * TRIAL_MILLIS));
+        }
+    }
+
+    private long failoverMillis(boolean leaderIsSick) {
+        if (!leaderIsSick) {
+            return 0;
+        }
+        boolean blocked = move.kind() == Move.Kind.TRY_SLOW_WAL && move.number(2) >= BLOCKING_MILLIS;
+        return blocked ? ELECTION_MILLIS : HANDOVER_MILLIS;
+    }
+
+    private void write(SimulatedMember client, long fastFromMillis) {
+        Message put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("trial"))
+                .setValue(ByteString.copyFrom(new byte[64]))
+                .build();
+        for (long millis = 0; millis < TRIAL_MILLIS; millis += WRITE_INTERVAL_MILLIS) {
+            if (millis < fastFromMillis) {
+                at(millis, () -> world.v3().servicesOf(client).call(put, _ -> {}));
+            } else {
+                expect(client, millis, put, WRITE_MILLIS, _ -> true, "a healthy quorum does not commit a write");
+            }
+        }
+    }
+
+    // A client gives its lease up one TTL after the last response.
+    private void keepAlive(SimulatedMember client) {
+        for (long millis = WRITE_INTERVAL_MILLIS; millis < TRIAL_MILLIS; millis += RENEWAL_MILLIS) {
+            expect(
+                    client,
+                    millis,
+                    LeaseKeepAliveRequest.newBuilder().setID(LEASE).build(),
+                    TTL_MILLIS - RENEWAL_MILLIS,
+                    response -> response instanceof LeaseKeepAliveResponse renewed && renewed.getTTL() > 0,
+                    "a healthy quorum does not renew a lease");
+        }
+    }
+
+    private void expect(
+            SimulatedMember client, long millis, Message request, long limit, Predicate<Message> good, String failure) {
+        boolean[] done = {false};
+        at(millis, () -> world.v3().servicesOf(client).call(request, result -> {
+            done[0] |= result instanceof Result.Ok<? extends Message> ok && good.test(ok.value());
+        }));
+        at(millis + limit, () -> {
+            if (!done[0]) {
+                world.found(failure + " within " + limit + " ms, " + millis + " ms after a disk became slow");
+            }
+        });
+    }
+
+    // Events have exact times. Between them, the world's time may be ahead, at the end of a slow fsync.
+    private void at(long millis, Runnable task) {
+        world.timeline().at(time(millis), task);
+    }
+
+    // The disks become slow a second after the beginning.
+    private long time(long millis) {
+        return beginNanos + nanos(1_000 + millis);
+    }
+
+    private static long nanos(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+}
