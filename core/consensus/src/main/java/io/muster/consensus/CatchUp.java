@@ -62,7 +62,7 @@ final class CatchUp {
             stream.wants(wanted);
         } else if (isClose(position)) {
             streams.remove(MemberEndpoint.idOf(follower));
-            stream.close();
+            stream.finish();
             node.resumeAfter(follower, position);
         } else if (message instanceof AppendEntriesSuccessResponse response) {
             stream.responded(response.getFlowControlSequenceNumber(), position);

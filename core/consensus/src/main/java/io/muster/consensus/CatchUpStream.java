@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,11 +39,15 @@ final class CatchUpStream {
     private static final long NEVER = Long.MAX_VALUE;
 
     /// What all streams of a member share.
+    ///
+    /// @param takesFiles whether a member can receive a checkpoint
     record Context(
             EngineNode node,
             EngineStore store,
             Storage storage,
             SnapshotSchedule schedule,
+            Checkpoints checkpoints,
+            LongPredicate takesFiles,
             Worker worker,
             EngineSettings settings,
             LongSupplier nanoTime,
@@ -51,12 +56,6 @@ final class CatchUpStream {
     private record Place(long index, long term) {}
 
     private record Entries(long previousTerm, List<LogEntry> entries) {}
-
-    private sealed interface PartRead {}
-
-    private record Sound(SnapshotPart part) implements PartRead {}
-
-    private record Damaged(DamagedSnapshot damage, boolean newest) implements PartRead {}
 
     private final Context context;
     private final EngineNode node;
@@ -67,7 +66,7 @@ final class CatchUpStream {
     private final LongSupplier numbers;
 
     private Storage.@Nullable Pin pin;
-    private @Nullable Snapshot snapshot;
+    private @Nullable OutgoingSnapshot snapshot;
     private long pinnedAfter;
 
     // The last index at which the follower's log is known to match.
@@ -78,7 +77,7 @@ final class CatchUpStream {
     private long awaited;
     private int lastPart = -1;
 
-    // The follower has all parts and asks for nothing until it has loaded them, which may take minutes.
+    // The follower asks for nothing while it verifies a checkpoint or loads a snapshot, which may take minutes.
     private boolean loading;
     private long progressedAt;
     private long renewalAskedAt = NEVER;
@@ -123,27 +122,35 @@ final class CatchUpStream {
 
     /// Handles the follower's request for a part of the snapshot.
     void wants(InstallSnapshotResponse response) {
-        Snapshot file = snapshot;
+        OutgoingSnapshot outgoing = snapshot;
         int part = response.getRequestedSnapshotChunkIndex();
-        if (file == null
+        if (outgoing == null
+                || outgoing.isDropped()
                 || !isFree(response.getFlowControlSequenceNumber())
-                || response.getSnapshotIndex() != file.meta().index()
+                || response.getSnapshotIndex() != outgoing.meta().index()
                 || part < 0
-                || part >= manifestOf(file).parts()) {
+                || part >= outgoing.manifest().parts()) {
             return;
         }
-        loading = part != lastPart && part == manifestOf(file).parts() - 1;
+        SnapshotPart.Manifest manifest = outgoing.manifest();
+        loading = part != lastPart && (part == manifest.parts() - 1 || part == manifest.checkpointParts() - 1);
         if (part != lastPart) {
             lastPart = part;
             progressed();
         }
-        read(() -> readPart(file, part), result -> sendPart(file, part, result));
+        read(() -> outgoing.read(part), result -> sendPart(outgoing, part, result));
     }
 
     void snapshotSaved() {
         if (pin == null && renewalAskedAt != NEVER && !reading) {
             sendNext();
         }
+    }
+
+    /// Closes the stream of a follower that has caught up.
+    void finish() {
+        endSnapshot(/* complete= */ true);
+        close();
     }
 
     void close() {
@@ -164,14 +171,16 @@ final class CatchUpStream {
             // The follower has lost its disk.
             unpin();
         }
+        if (snapshot != null && snapshot.isDropped() && position < pinnedAfter) {
+            unpin();
+        }
         if (pin == null) {
             choose();
         }
         Storage.Pin held = pin;
         if (held != null && position >= pinnedAfter) {
             held.advance(position);
-            snapshot = null;
-            loading = false;
+            endSnapshot(/* complete= */ true);
             pinnedAfter = position;
             sendEntries();
         } else if (snapshot != null) {
@@ -191,17 +200,18 @@ final class CatchUpStream {
             LOG.info("sending the log from disk to={} afterIndex={}", Long.toHexString(follower), position);
         } else if (file != null && isSuitable(file)) {
             pin = storage.pin(file.meta().index());
-            snapshot = file;
+            snapshot = new OutgoingSnapshot(storage.snapshots(), file, checkpointOf(file), partBytes);
             pinnedAfter = file.meta().index();
             renewalAskedAt = NEVER;
             LOG.info(
-                    "sending a snapshot to={} index={} bytes={}",
+                    "sending a snapshot to={} index={} bytes={} checkpointBytes={}",
                     Long.toHexString(follower),
                     pinnedAfter,
-                    file.length());
+                    file.length(),
+                    snapshot.manifest().checkpointBytes());
         } else {
             renewalAskedAt = Math.min(renewalAskedAt, node.lastApplied());
-            context.schedule.renew();
+            context.schedule.renew(takesFiles());
         }
     }
 
@@ -220,11 +230,24 @@ final class CatchUpStream {
 
     private boolean isSuitable(Snapshot file) {
         long index = file.meta().index();
-        boolean fresh = storage.log().bytesFrom(index + 1) <= Math.max(file.length() / STALE_SHARE, partBytes);
-        return file.isWhole()
+        Checkpoints.Shared checkpoint = checkpointOf(file);
+        long length = file.length()
+                + (checkpoint == null ? 0 : checkpoint.source().info().length());
+        boolean fresh = storage.log().bytesFrom(index + 1) <= Math.max(length / STALE_SHARE, partBytes);
+        // A new checkpoint takes less time than loading rows that are ready.
+        boolean slow = file.isWhole() && file.v3().isPresent() && takesFiles();
+        return (file.isWhole() || checkpoint != null)
                 && index > position
                 && index >= unreadableThrough
-                && (fresh || index >= renewalAskedAt || !context.schedule.canRenew());
+                && ((fresh && !slow) || index >= renewalAskedAt || !context.schedule.canRenew());
+    }
+
+    private boolean takesFiles() {
+        return context.takesFiles.test(follower);
+    }
+
+    private Checkpoints.@Nullable Shared checkpointOf(Snapshot file) {
+        return takesFiles() ? context.checkpoints.of(file) : null;
     }
 
     private void unpin() {
@@ -232,9 +255,16 @@ final class CatchUpStream {
             pin.close();
         }
         pin = null;
-        snapshot = null;
+        endSnapshot(/* complete= */ false);
         pinnedAfter = 0;
         lastPart = -1;
+    }
+
+    private void endSnapshot(boolean complete) {
+        if (snapshot != null) {
+            snapshot.close(complete);
+        }
+        snapshot = null;
         loading = false;
     }
 
@@ -275,27 +305,16 @@ final class CatchUpStream {
         }
     }
 
-    // On the worker.
-    private PartRead readPart(Snapshot file, int number) throws IOException {
-        SnapshotPart.Manifest manifest = manifestOf(file);
-        try {
-            return new Sound(SnapshotPart.of(file.read(manifest.offset(number), manifest.size(number)), manifest));
-        } catch (DamagedSnapshot damage) {
-            boolean newest = storage.snapshots().newest().filter(file::equals).isPresent();
-            storage.snapshots().putAside(file);
-            return new Damaged(damage, newest);
-        }
-    }
-
-    private void sendPart(Snapshot file, int number, PartRead result) {
+    private void sendPart(OutgoingSnapshot outgoing, int number, OutgoingSnapshot.PartRead result) {
         switch (result) {
-            case Sound(SnapshotPart part) ->
-                send(offerOf(file)
+            case OutgoingSnapshot.Sound(SnapshotPart part) ->
+                send(offerOf(outgoing)
                         .setSnapshotChunk(TransferMessages.chunk(
-                                file.meta(), number, manifestOf(file).parts(), part))
+                                outgoing.meta(), number, outgoing.manifest().parts(), part))
                         .setFlowControlSequenceNumber(nextNumber())
                         .build());
-            case Damaged(DamagedSnapshot damage, boolean newest) -> {
+            case OutgoingSnapshot.Closed _ -> {}
+            case OutgoingSnapshot.Damaged(DamagedSnapshot damage, boolean newest) -> {
                 unpin();
                 if (!newest) {
                     LOG.warn("{}; member {} gets a newer one", damage.getMessage(), Long.toHexString(follower));
@@ -309,9 +328,9 @@ final class CatchUpStream {
         context.worker.run(job, result -> {
             reading = false;
             // This member needs a sound snapshot itself, even if it has stopped leading.
-            if (result instanceof Damaged(DamagedSnapshot damage, boolean newest) && newest) {
+            if (result instanceof OutgoingSnapshot.Damaged(DamagedSnapshot damage, boolean newest) && newest) {
                 renewalAskedAt = node.lastApplied();
-                context.schedule.replace(damage);
+                context.schedule.replace(damage, takesFiles());
             }
             if (isCurrent()) {
                 then.accept(result);
@@ -319,13 +338,9 @@ final class CatchUpStream {
         });
     }
 
-    private InstallSnapshotRequest.InstallSnapshotRequestBuilder offerOf(Snapshot file) {
+    private InstallSnapshotRequest.InstallSnapshotRequestBuilder offerOf(OutgoingSnapshot outgoing) {
         return TransferMessages.offer(
-                node.self(), term, file.meta(), manifestOf(file).parts());
-    }
-
-    private SnapshotPart.Manifest manifestOf(Snapshot file) {
-        return new SnapshotPart.Manifest(file.length(), file.checksum(), partBytes);
+                node.self(), term, outgoing.meta(), outgoing.manifest().parts());
     }
 
     private long nextNumber() {

@@ -4,6 +4,7 @@ import io.microraft.model.log.SnapshotChunk;
 import io.muster.common.os.Reason;
 import io.muster.storage.OutOfSpace;
 import io.muster.storage.Snapshot;
+import io.muster.storage.SnapshotContent;
 import io.muster.storage.SnapshotDraft;
 import io.muster.storage.SnapshotMeta;
 import io.muster.storage.Storage;
@@ -17,13 +18,18 @@ import org.slf4j.LoggerFactory;
 ///
 /// With a [manifest][SnapshotPart.Manifest], the file is continued after a restart of either member, and from
 /// another leader that has the same snapshot. Without one, only the leader of the same term can continue it.
+///
+/// A checkpoint arrives first, and goes to the replica. It is verified and durable before the snapshot that refers to
+/// it is saved.
 final class IncomingSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingSnapshot.class);
     private static final int PARTS_PER_REPORT = 256;
 
     private final Storage storage;
+    private final Replica replica;
     private @Nullable Source source;
     private @Nullable SnapshotDraft draft;
+    private @Nullable CheckpointSink checkpoint;
     private int next;
     private boolean lacksSpace;
 
@@ -41,8 +47,9 @@ final class IncomingSnapshot {
     /// @param leaderTerm 0 when there is a manifest
     private record Source(SnapshotMeta meta, int parts, SnapshotPart.@Nullable Manifest manifest, int leaderTerm) {}
 
-    IncomingSnapshot(Storage storage) {
+    IncomingSnapshot(Storage storage, Replica replica) {
         this.storage = storage;
+        this.replica = replica;
     }
 
     /// Stores a part that the leader of this term has sent, if it is the next one.
@@ -68,15 +75,27 @@ final class IncomingSnapshot {
         } catch (OutOfSpace e) {
             LOG.warn("cannot receive the snapshot at index {}: {}", meta.index(), Reason.of(e));
             return discard();
+        } catch (CheckpointSink.Rejected e) {
+            LOG.warn(
+                    "the files of the snapshot at index {} are unusable; receiving them again: {}",
+                    meta.index(),
+                    e.getMessage());
+            return discard();
+        } catch (SnapshotContent.Outdated _) {
+            return new Postponed(0);
         }
     }
 
-    /// Deletes the incomplete file, if there is one.
+    /// Deletes the incomplete files, if there are any.
     Progress discard() throws IOException {
         if (draft != null) {
             draft.discard();
         }
+        if (checkpoint != null) {
+            replica.discardReceived();
+        }
         draft = null;
+        checkpoint = null;
         source = null;
         return new Postponed(0);
     }
@@ -102,20 +121,45 @@ final class IncomingSnapshot {
         draft = manifest == null
                 ? storage.begin(from.meta)
                 : storage.resume(from.meta, manifest.length(), manifest.checksum());
+        CheckpointInfo files = manifest == null ? null : manifest.checkpoint();
+        if (manifest != null && files != null) {
+            checkpoint = replica.receive(files);
+            next = (int) Math.min(checkpoint.length() / manifest.partBytes(), manifest.checkpointParts() - 1);
+        } else {
+            // Those of an earlier process may take the space.
+            replica.discardReceived();
+            next = manifest == null ? 0 : firstMissing(manifest, draft);
+        }
         source = from;
-        next = manifest == null ? 0 : (int) Math.min(draft.length() / manifest.partBytes(), from.parts - 1);
         LOG.info("receiving a snapshot index={} parts={} firstPart={}", from.meta.index(), from.parts, next);
     }
 
+    private static int firstMissing(SnapshotPart.Manifest manifest, SnapshotDraft file) {
+        return (int) Math.min(manifest.checkpointParts() + file.length() / manifest.partBytes(), manifest.parts() - 1);
+    }
+
+    // A resumed file may end within the part.
+    private int knownBytes(SnapshotPart.Manifest manifest, long written) {
+        return (int) Math.min(written - manifest.offset(next), manifest.size(next));
+    }
+
     private Progress write(Source from, SnapshotDraft file, byte[] bytes) throws IOException {
-        if (!hasSpace((long) bytes.length * (from.parts - next))) {
+        SnapshotPart.Manifest manifest = from.manifest;
+        if (!hasSpace(manifest == null ? (long) bytes.length * (from.parts - next) : manifest.bytesFrom(next))) {
             return new Postponed(next);
         }
-        SnapshotPart.Manifest manifest = from.manifest;
-        // A resumed file may end within the part.
-        int known = manifest == null ? 0 : (int) Math.min(file.length() - manifest.offset(next), bytes.length);
-        file.write(bytes, known, bytes.length - known);
-        next++;
+        if (manifest != null && checkpoint != null && next < manifest.checkpointParts()) {
+            int known = knownBytes(manifest, checkpoint.length());
+            checkpoint.append(bytes, known, bytes.length - known);
+            if (++next == manifest.checkpointParts()) {
+                checkpoint.finish();
+                next = firstMissing(manifest, file);
+            }
+        } else {
+            int known = manifest == null ? 0 : knownBytes(manifest, file.length());
+            file.write(bytes, known, bytes.length - known);
+            next++;
+        }
         if (next < from.parts) {
             if (next % PARTS_PER_REPORT == 0) {
                 LOG.info("receiving a snapshot index={} parts={} received={}", from.meta.index(), from.parts, next);
@@ -128,6 +172,7 @@ final class IncomingSnapshot {
         }
         Snapshot saved = storage.save(file);
         draft = null;
+        checkpoint = null;
         source = null;
         return new Saved(saved);
     }

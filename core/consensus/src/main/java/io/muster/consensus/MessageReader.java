@@ -143,11 +143,19 @@ final class MessageReader {
         if (!in.hasRemaining()) {
             return new SnapshotPart(bytes, null, 0);
         }
-        SnapshotPart.Manifest manifest = new SnapshotPart.Manifest(in.getLong(), in.getInt(), in.getInt());
-        if (manifest.partBytes() <= 0 || Math.ceilDiv(manifest.length(), manifest.partBytes()) != count) {
+        long length = in.getLong();
+        int checksum = in.getInt();
+        int partBytes = in.getInt();
+        int partChecksum = in.getInt();
+        CheckpointInfo files = in.hasRemaining() ? new CheckpointInfo(in.getLong(), in.getLong(), in.getLong()) : null;
+        SnapshotPart.Manifest manifest = new SnapshotPart.Manifest(length, checksum, partBytes, files);
+        if (partBytes <= 0
+                || length <= 0
+                || (files != null && files.length() <= 0)
+                || Math.ceilDiv(length, partBytes) + Math.ceilDiv(manifest.checkpointBytes(), partBytes) != count) {
             throw new IllegalArgumentException("snapshot of " + count + " parts with " + manifest);
         }
-        return new SnapshotPart(bytes, manifest, in.getInt());
+        return new SnapshotPart(bytes, manifest, partChecksum);
     }
 
     private static RaftMessage decodeSnapshot(RaftEndpoint sender, int term, ByteBuffer in) {

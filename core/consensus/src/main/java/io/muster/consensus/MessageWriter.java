@@ -117,7 +117,8 @@ final class MessageWriter {
         SnapshotChunk chunk = request.getSnapshotChunk();
         SnapshotPart part = chunk == null ? SnapshotPart.of(new byte[0], null) : (SnapshotPart) chunk.getOperation();
         SnapshotPart.Manifest manifest = part.manifest();
-        int content = part.bytes().length + (manifest == null ? 0 : 8 + 4 + 4 + 4);
+        CheckpointInfo checkpoint = manifest == null ? null : manifest.checkpoint();
+        int content = part.bytes().length + (manifest == null ? 0 : 8 + 4 + 4 + 4) + (checkpoint == null ? 0 : 3 * 8);
         RaftGroupMembersView group = request.getGroupMembersView();
         List<RaftEndpoint> members = AbsentVoter.without(group.getMembers());
         List<RaftEndpoint> voters = AbsentVoter.without(group.getVotingMembers());
@@ -141,6 +142,9 @@ final class MessageWriter {
                     .putInt(manifest.checksum())
                     .putInt(manifest.partBytes())
                     .putInt(part.checksum());
+        }
+        if (checkpoint != null) {
+            frame.putLong(checkpoint.appliedIndex()).putLong(checkpoint.id()).putLong(checkpoint.length());
         }
         return frame.flip();
     }

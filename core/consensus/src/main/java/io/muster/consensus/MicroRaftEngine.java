@@ -115,6 +115,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 settings,
                 scheduler,
                 transport::send,
+                outbox::versionOf,
                 this::halt);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);

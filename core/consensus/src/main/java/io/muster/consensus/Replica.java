@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /// The state that the log's entries change, as the engine sees it. Called on the engine's thread, except
@@ -33,6 +35,20 @@ public interface Replica {
     default SnapshotContent localSnapshot(long raftIndex) {
         return snapshot(raftIndex);
     }
+
+    /// The files that a [#localSnapshot] of the present state refers to; empty if there are none or they cannot be had.
+    /// The result is complete before such a snapshot, if started later, is ready.
+    default CompletableFuture<Optional<CheckpointSource>> checkpoint() {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /// Begins or continues to receive another member's [#checkpoint], and deletes any other. On any thread.
+    default CheckpointSink receive(CheckpointInfo checkpoint) throws IOException {
+        throw new IOException("this member has no state on disk that a checkpoint could replace");
+    }
+
+    /// Deletes what [#receive] has written, unless it was installed. On any thread.
+    default void discardReceived() {}
 
     /// Roughly the bytes by which the state has shrunk since the last [#snapshot] or [#load]; negative if it has grown.
     default long freedBytes() {

@@ -11,19 +11,39 @@ final class SnapshotPart {
 
     /// Identifies a snapshot's content, so that a transfer can be resumed and verified.
     ///
-    /// @param checksum the CRC32C of the whole content
-    /// @param partBytes the size of every part but the last
-    record Manifest(long length, int checksum, int partBytes) {
+    /// @param length that of the snapshot, without the checkpoint
+    /// @param checksum the CRC32C of the snapshot
+    /// @param partBytes the size of every part but the last of the checkpoint and of the snapshot
+    /// @param checkpoint has the first parts; null when the snapshot is whole
+    record Manifest(
+            long length,
+            int checksum,
+            int partBytes,
+            @Nullable CheckpointInfo checkpoint) {
         int parts() {
-            return Math.toIntExact(Math.ceilDiv(length, partBytes));
+            return Math.toIntExact(checkpointParts() + Math.ceilDiv(length, partBytes));
         }
 
+        int checkpointParts() {
+            return Math.toIntExact(Math.ceilDiv(checkpointBytes(), partBytes));
+        }
+
+        long checkpointBytes() {
+            return checkpoint == null ? 0 : checkpoint.length();
+        }
+
+        /// The offset within the checkpoint or the snapshot.
         long offset(int part) {
-            return (long) part * partBytes;
+            return (long) (part < checkpointParts() ? part : part - checkpointParts()) * partBytes;
         }
 
         int size(int part) {
-            return (int) Math.min(partBytes, length - offset(part));
+            return (int) Math.min(partBytes, (part < checkpointParts() ? checkpointBytes() : length) - offset(part));
+        }
+
+        /// The size of this part and all later ones.
+        long bytesFrom(int part) {
+            return (part < checkpointParts() ? checkpointBytes() : 0) + length - offset(part);
         }
     }
 

@@ -32,7 +32,13 @@ final class SnapshotReceiver {
     private boolean busy;
     private boolean installing;
 
-    private record Wanted(int leaderTerm, long index, int part) {}
+    /// @param parts their number, in which two checkpoints of the same index may differ
+    private record Wanted(int leaderTerm, long index, int parts, int part) {
+        static Wanted of(InstallSnapshotRequest request, int part) {
+            return new Wanted(
+                    request.getTerm(), request.getSnapshotIndex(), request.getTotalSnapshotChunkCount(), part);
+        }
+    }
 
     /// @param engine passes a message to the engine
     SnapshotReceiver(
@@ -124,20 +130,17 @@ final class SnapshotReceiver {
             return;
         }
         Wanted known = wanted;
-        int part = known != null && known.leaderTerm == request.getTerm() && known.index == request.getSnapshotIndex()
-                ? known.part
-                : 0;
+        int part = known != null && known.equals(Wanted.of(request, known.part)) ? known.part : 0;
         send.accept(MemberEndpoint.idOf(request.getSender()), TransferMessages.wanted(node.self(), request, part));
     }
 
     private void stored(InstallSnapshotRequest request, IncomingSnapshot.Progress progress) {
         switch (progress) {
             case IncomingSnapshot.Wants(int part) -> {
-                idle(new Wanted(request.getTerm(), request.getSnapshotIndex(), part));
+                idle(Wanted.of(request, part));
                 respond();
             }
-            case IncomingSnapshot.Postponed(int part) ->
-                idle(new Wanted(request.getTerm(), request.getSnapshotIndex(), part));
+            case IncomingSnapshot.Postponed(int part) -> idle(Wanted.of(request, part));
             case IncomingSnapshot.Saved(Snapshot snapshot) -> {
                 replica.makeRoom(snapshot.v2Bytes());
                 replica.loadOnDisk(

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 /// writing the log. A small state is also saved at every multiple of the snapshot count, and a large one when it has
 /// shrunk to half, so that starts and transfers do not load deleted keys.
 ///
-/// These snapshots are [local][Replica#localSnapshot]. The v3 store is copied only for a member that needs it.
+/// These snapshots are [local][Replica#localSnapshot]. For a member that needs the v3 store, one gets a
+/// [checkpoint][Checkpoints], or else a copy of its rows.
 final class SnapshotSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
 
@@ -28,6 +29,7 @@ final class SnapshotSchedule {
     private final EngineStore store;
     private final Replica replica;
     private final SnapshotSaver saver;
+    private final Checkpoints checkpoints;
     private final EngineSettings settings;
     private long stateBytes;
     private long bytesAtSnapshot;
@@ -40,12 +42,14 @@ final class SnapshotSchedule {
             EngineStore store,
             Replica replica,
             SnapshotSaver saver,
+            Checkpoints checkpoints,
             EngineSettings settings) {
         this.node = node;
         this.machine = machine;
         this.store = store;
         this.replica = replica;
         this.saver = saver;
+        this.checkpoints = checkpoints;
         this.settings = settings;
     }
 
@@ -74,9 +78,12 @@ final class SnapshotSchedule {
     }
 
     /// Saves the whole state before a snapshot is due, unless one is being saved.
-    void renew() {
+    ///
+    /// @param asFiles whether a local snapshot with a checkpoint will do
+    void renew(boolean asFiles) {
         if (canRenew() && !saver.isSaving()) {
-            save(node.lastApplied(), replica.snapshot(node.lastApplied()));
+            long index = node.lastApplied();
+            save(index, asFiles && checkpoints.take(index) ? replica.localSnapshot(index) : replica.snapshot(index));
         }
     }
 
@@ -89,7 +96,7 @@ final class SnapshotSchedule {
 
     /// Replaces the newest snapshot, whose file is damaged; the state in memory is sound. A disk that damages
     /// every snapshot gets no more of them than usual.
-    void replace(DamagedSnapshot damage) {
+    void replace(DamagedSnapshot damage, boolean asFiles) {
         damagedInARow++;
         if (damagedInARow == 1) {
             LOG.error("{}; taking another snapshot for the members that lag behind", damage.getMessage());
@@ -99,7 +106,7 @@ final class SnapshotSchedule {
                             + " next snapshot",
                     damage.getMessage());
         }
-        renew();
+        renew(asFiles);
     }
 
     /// The bytes of entries after which a snapshot is due.

@@ -12,6 +12,8 @@ import io.muster.storage.Storage;
 import java.io.IOException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +24,10 @@ import org.slf4j.LoggerFactory;
 /// - [CatchUp] serves lagging followers from the disk, and [SnapshotReceiver] is the follower's side.
 ///
 /// The messages are the engine's own, with trailing fields that version 1 builds ignore. So there is one protocol
-/// for all cluster versions.
+/// for all cluster versions. From version 4 on, its first parts may be those of a [checkpoint][Checkpoints].
 final class StateTransfer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateTransfer.class);
+    private static final int CHECKPOINT_VERSION = 4;
 
     private final Storage storage;
     private final MessageFilter filter;
@@ -34,6 +37,7 @@ final class StateTransfer implements AutoCloseable {
     private final SnapshotSaver saver;
     private final LogTrimmer trimmer;
     private final SnapshotSchedule schedule;
+    private final Checkpoints checkpoints;
     private final CatchUp catchUp;
     private final RepeatedRequests repeats;
     private final IncomingSnapshot incoming;
@@ -41,6 +45,7 @@ final class StateTransfer implements AutoCloseable {
 
     /// @param filter the way into the engine
     /// @param send sends a message to another member
+    /// @param versionOf see [Outbox#versionOf]
     StateTransfer(
             EngineNode node,
             EngineThread thread,
@@ -52,6 +57,7 @@ final class StateTransfer implements AutoCloseable {
             EngineSettings settings,
             Scheduler scheduler,
             BiConsumer<Long, RaftMessage> send,
+            LongToIntFunction versionOf,
             Consumer<Throwable> halt) {
         this.storage = storage;
         this.filter = filter;
@@ -60,11 +66,23 @@ final class StateTransfer implements AutoCloseable {
         this.transferring = new Worker("state-transfer", scheduler, thread::submit, halt);
         this.saver = new SnapshotSaver(storage, saving, this::saved);
         this.trimmer = new LogTrimmer(node, machine, settings);
-        this.schedule = new SnapshotSchedule(node, machine, store, replica, saver, settings);
+        this.checkpoints = new Checkpoints(replica, storage, transferring, settings, scheduler::nanoTime);
+        this.schedule = new SnapshotSchedule(node, machine, store, replica, saver, checkpoints, settings);
+        LongPredicate takesFiles =
+                member -> Math.min(replica.clusterVersion(), versionOf.applyAsInt(member)) >= CHECKPOINT_VERSION;
         this.catchUp = new CatchUp(new CatchUpStream.Context(
-                node, store, storage, schedule, transferring, settings, scheduler::nanoTime, send));
+                node,
+                store,
+                storage,
+                schedule,
+                checkpoints,
+                takesFiles,
+                transferring,
+                settings,
+                scheduler::nanoTime,
+                send));
         this.repeats = new RepeatedRequests(node);
-        this.incoming = new IncomingSnapshot(storage);
+        this.incoming = new IncomingSnapshot(storage, replica);
         this.receiver = new SnapshotReceiver(
                 node,
                 store,
@@ -111,6 +129,7 @@ final class StateTransfer implements AutoCloseable {
     /// Call often.
     void tick() {
         catchUp.tick();
+        checkpoints.tick();
         receiver.tick();
     }
 

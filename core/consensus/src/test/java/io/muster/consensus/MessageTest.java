@@ -131,8 +131,8 @@ class MessageTest {
                                 .setSnapshotChunkIndex(1)
                                 .setSnapshotChunkCount(2)
                                 .setGroupMembersView(group)
-                                .setOperation(
-                                        SnapshotPart.of(new byte[] {1, 2, 3}, new SnapshotPart.Manifest(8, 99, 5)))
+                                .setOperation(SnapshotPart.of(
+                                        new byte[] {1, 2, 3}, new SnapshotPart.Manifest(8, 99, 5, null)))
                                 .build())
                         .setSnapshottedMembers(List.of())
                         .setGroupMembersView(group)

@@ -1,6 +1,9 @@
 package io.muster.member;
 
 import io.muster.common.os.HeapShare;
+import io.muster.consensus.CheckpointInfo;
+import io.muster.consensus.CheckpointSink;
+import io.muster.consensus.CheckpointSource;
 import io.muster.consensus.Operation;
 import io.muster.consensus.Replica;
 import io.muster.keyspace.Command;
@@ -22,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -125,6 +129,23 @@ final class ReplicatedState implements Replica {
     public SnapshotContent localSnapshot(long raftIndex) {
         savedWeight = store.root().weight();
         return content(false);
+    }
+
+    @Override
+    public CompletableFuture<Optional<CheckpointSource>> checkpoint() {
+        return v3Mark().isInUse() ? v3().checkpoint(v3Mark()) : Replica.super.checkpoint();
+    }
+
+    @Override
+    public CheckpointSink receive(CheckpointInfo checkpoint) throws IOException {
+        return v3().receive(checkpoint);
+    }
+
+    @Override
+    public void discardReceived() {
+        if (v3 != null) {
+            v3.discardReceived();
+        }
     }
 
     @Override

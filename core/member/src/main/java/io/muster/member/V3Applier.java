@@ -2,6 +2,7 @@ package io.muster.member;
 
 import io.micrometer.core.instrument.Timer;
 import io.muster.common.os.Reason;
+import io.muster.consensus.CheckpointSource;
 import io.muster.host.loop.Scheduler;
 import io.muster.host.process.DurationHistogram;
 import io.muster.keyspace.access.Access;
@@ -62,7 +63,7 @@ final class V3Applier {
     private final Queue<Long> queuedNanos = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
-    // The open whole snapshots, whose views keep purged rows on disk.
+    // The open whole snapshots and checkpoints, which keep purged rows on disk.
     private final AtomicInteger copies = new AtomicInteger();
     private boolean reclaiming;
     private volatile long lastAppliedNanos;
@@ -152,6 +153,9 @@ final class V3Applier {
                 }
             }
             loading.run();
+            // A store that had all entries was not replaced. The snapshot refers to it, so they must be durable.
+            data.backend().flush();
+            data.checkpoints().discard();
         });
         jobs.add(() -> {
             purge();
@@ -180,13 +184,24 @@ final class V3Applier {
         V3Snapshot snapshot = new V3Snapshot(data, image, mark, whole);
         if (whole) {
             copies.incrementAndGet();
-            snapshot.whenReleased(() -> {
-                copies.decrementAndGet();
-                jobs.add(this::reclaimIfWorthwhile);
-            });
+            snapshot.whenReleased(this::copyReleased);
         }
         jobs.add(snapshot::reached);
         return snapshot;
+    }
+
+    /// The store's files after the waiting entries, which end at the mark.
+    CompletableFuture<Optional<CheckpointSource>> checkpoint(V3Mark mark) {
+        var taken = new CompletableFuture<Optional<CheckpointSource>>();
+        long id = setup.machine().scheduler().random();
+        copies.incrementAndGet();
+        jobs.add(() -> taken.complete(data.checkpoints().take(mark.index(), id, this::copyReleased)));
+        return taken;
+    }
+
+    private void copyReleased() {
+        copies.decrementAndGet();
+        jobs.add(this::reclaimIfWorthwhile);
     }
 
     /// The last entry that the store has or waits for.
@@ -268,6 +283,9 @@ final class V3Applier {
     }
 
     private void applyNow(V3Entry entry, List<CompletableFuture<Object>> results, boolean replaying) {
+        if (!replaying) {
+            data.checkpoints().discardLeftover();
+        }
         MvccState before = data.state();
         long start = setup.machine().scheduler().nanoTime();
         Applied applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents));
@@ -297,7 +315,8 @@ final class V3Applier {
         return () -> {
             if (data.isBehind(snapshot)) {
                 // The copy must not use up the space that the log needs.
-                if (setup.storage().freeSpace().measure() < snapshot.length() - snapshot.v2Bytes()) {
+                if (snapshot.isWhole()
+                        && setup.storage().freeSpace().measure() < snapshot.length() - snapshot.v2Bytes()) {
                     throw new DiskFullException("no space left to load " + snapshot.length() + " bytes into "
                             + setup.storage().v3());
                 }

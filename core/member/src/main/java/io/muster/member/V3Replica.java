@@ -1,6 +1,9 @@
 package io.muster.member;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.CheckpointInfo;
+import io.muster.consensus.CheckpointSink;
+import io.muster.consensus.CheckpointSource;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -14,6 +17,7 @@ import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
 import io.muster.storage.Storage;
 import java.time.Duration;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -134,6 +138,26 @@ final class V3Replica {
     /// @param whole whether to copy the store. It must then be at the mark; a store that is ahead stays local.
     SnapshotContent snapshot(StoreImage image, V3Mark mark, boolean whole) {
         return applier().snapshot(image, mark, whole && !isAheadOf(mark));
+    }
+
+    /// Empty if the store is ahead of the mark.
+    CompletableFuture<Optional<CheckpointSource>> checkpoint(V3Mark mark) {
+        return isAheadOf(mark)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : applier().checkpoint(mark);
+    }
+
+    /// May be called from any thread.
+    CheckpointSink receive(CheckpointInfo checkpoint) throws IOException {
+        return applier().data().checkpoints().receive(checkpoint);
+    }
+
+    /// May be called from any thread.
+    void discardReceived() {
+        V3Applier used = applier;
+        if (used != null) {
+            used.data().checkpoints().discard();
+        }
     }
 
     void load(Snapshot snapshot, Runnable then) {

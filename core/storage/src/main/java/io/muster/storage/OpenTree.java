@@ -62,10 +62,16 @@ final class OpenTree implements Closeable {
         return name.endsWith(".sst") || name.endsWith(".blob");
     }
 
+    // Files that the member sends, or has not received completely, are no part of its state.
+    private boolean isInTransit(Path file) {
+        String directory = root.relativize(file).getName(0).toString();
+        return directory.startsWith("checkpoint-") || directory.startsWith("incoming-");
+    }
+
     private void open(Predicate<String> wanted) throws IOException {
         try (Stream<Path> found = Files.walk(root, FileVisitOption.FOLLOW_LINKS)) {
             for (Path path : found.filter(Files::isRegularFile).toList()) {
-                if (wanted.test(String.valueOf(path.getFileName()))) {
+                if (wanted.test(String.valueOf(path.getFileName())) && !isInTransit(path)) {
                     FileChannel channel = FileChannel.open(path);
                     files.add(new OpenFile(root.relativize(path), channel, channel.size()));
                 }

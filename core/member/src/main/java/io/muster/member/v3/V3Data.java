@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,6 +46,7 @@ public final class V3Data implements AutoCloseable {
     private final BackendDirectory directory;
     // Held while the backend is replaced, so that readers get either the old or the new one.
     private final Object replacing = new Object();
+    private final V3Checkpoints checkpoints;
     private volatile MvccStore store;
     private volatile boolean closed;
 
@@ -54,6 +54,7 @@ public final class V3Data implements AutoCloseable {
     public V3Data(V3Disk disk, Path path) {
         this.path = path;
         this.directory = disk.open(path);
+        this.checkpoints = new V3Checkpoints(directory, () -> closed);
         try {
             this.store = new MvccStore(directory.current());
         } catch (UncheckedIOException | IllegalStateException e) {
@@ -65,6 +66,10 @@ public final class V3Data implements AutoCloseable {
     // Not in V3Disk, whose verification would load these classes.
     static BackendDirectory rocksDb(Path path) {
         return new RocksDirectory(path);
+    }
+
+    public V3Checkpoints checkpoints() {
+        return checkpoints;
     }
 
     public MvccState state() {
@@ -98,7 +103,7 @@ public final class V3Data implements AutoCloseable {
         if (applied > lastIndex) {
             throw unusable("ends with entry " + applied + ", but the log ends with entry " + lastIndex);
         }
-        if (snapshot.filter(found -> !found.isWhole() && isBehind(found)).isPresent()) {
+        if (snapshot.filter(found -> isBehind(found) && !canLoad(found)).isPresent()) {
             throw unusable((applied == 0 ? "is missing or empty" : "ends with entry " + applied)
                     + ", but the log continues after entry "
                     + snapshot.get().meta().index());
@@ -112,10 +117,30 @@ public final class V3Data implements AutoCloseable {
                 .isPresent();
     }
 
-    /// Replaces the store with the copy in a snapshot. A crash leaves the old store, and the next start loads again.
+    private boolean canLoad(Snapshot snapshot) {
+        return snapshot.isWhole()
+                || directory.hasReceived(snapshot.v3().orElseThrow().mark().index());
+    }
+
+    /// Replaces the store with the copy in a snapshot, or with the checkpoint that was received for it. A crash leaves
+    /// the old store, and the next start loads again.
     public void load(Snapshot snapshot) throws IOException {
         V3Header header = snapshot.v3().orElseThrow();
-        V3Header.Copy copy = Objects.requireNonNull(header.copy());
+        if (header.copy() != null) {
+            loadRows(snapshot, header, header.copy());
+            return;
+        }
+        if (!canLoad(snapshot)) {
+            throw unusable("lacks the files that were received for entry "
+                    + snapshot.meta().index());
+        }
+        LOG.info("installing the received v3 files index={}", snapshot.meta().index());
+        synchronized (replacing) {
+            store = new MvccStore(checkpoints.install(header.mark().index()));
+        }
+    }
+
+    private void loadRows(Snapshot snapshot, V3Header header, V3Header.Copy copy) throws IOException {
         LOG.info(
                 "loading the v3 store index={} bytes={}",
                 snapshot.meta().index(),

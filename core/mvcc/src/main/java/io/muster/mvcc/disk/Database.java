@@ -19,6 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -191,6 +192,16 @@ final class Database implements Backend {
 
     private Verification.Live liveFiles() {
         return guard.call(() -> Verification.Live.of(db, writing));
+    }
+
+    /// Fills a new directory with hard links to the files, or with copies on a file system without links.
+    void checkpoint(Path target) {
+        flush();
+        guard.run(() -> {
+            try (Checkpoint checkpoint = Checkpoint.create(db)) {
+                checkpoint.createCheckpoint(target.toString());
+            }
+        });
     }
 
     /// Includes what the next flush will write.

@@ -1,23 +1,13 @@
 package io.muster.mvcc.disk;
 
-import static java.nio.file.attribute.PosixFilePermission.GROUP_EXECUTE;
-import static java.nio.file.attribute.PosixFilePermission.GROUP_READ;
-
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The directory `store-N` of one database. The empty file `store-N.incomplete` exists while it is created, filled or
 /// deleted, so each of these takes effect in one step, and a store that has lost files is never taken for garbage.
@@ -27,7 +17,7 @@ record Generation(Path root, long number) {
     /// The complete and the incomplete ones, oldest first.
     static List<Generation> list(Path root) {
         try {
-            return entries(root).stream()
+            return StoreFiles.entries(root).stream()
                     .map(path -> NAME.matcher(path.getFileName().toString()))
                     .filter(Matcher::matches)
                     .map(name -> new Generation(root, Long.parseLong(name.group(1))))
@@ -42,7 +32,7 @@ record Generation(Path root, long number) {
     /// Removes the root if it is empty.
     static void removeRoot(Path root) {
         try {
-            if (!Files.isSymbolicLink(root) && entries(root).isEmpty()) {
+            if (!Files.isSymbolicLink(root) && StoreFiles.entries(root).isEmpty()) {
                 Files.deleteIfExists(root);
             }
         } catch (IOException e) {
@@ -61,10 +51,10 @@ record Generation(Path root, long number) {
     /// Creates it empty and incomplete.
     void create() {
         try {
-            createDirectory(root.toAbsolutePath());
+            StoreFiles.createDirectory(root.toAbsolutePath());
             mark();
-            deleteFiles();
-            createDirectory(path().toAbsolutePath());
+            StoreFiles.delete(path());
+            StoreFiles.createDirectory(path().toAbsolutePath());
         } catch (IOException e) {
             throw Failures.of(root, e);
         }
@@ -73,7 +63,7 @@ record Generation(Path root, long number) {
     void complete() {
         try {
             Files.deleteIfExists(marker());
-            sync(root);
+            StoreFiles.sync(root);
         } catch (IOException e) {
             throw Failures.of(root, e);
         }
@@ -83,8 +73,8 @@ record Generation(Path root, long number) {
         try {
             if (Files.exists(path())) {
                 mark();
-                deleteFiles();
-                sync(root);
+                StoreFiles.delete(path());
+                StoreFiles.sync(root);
             }
             Files.deleteIfExists(marker());
         } catch (IOException e) {
@@ -95,16 +85,7 @@ record Generation(Path root, long number) {
     /// RocksDB creates files by the umask. The directory keeps others out, but a copy of the files would not.
     void restrictFiles() {
         try {
-            for (Path file : entries(path())) {
-                try {
-                    Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-                    if (permissions.retainAll(permissionsIn(path()))) {
-                        Files.setPosixFilePermissions(file, permissions);
-                    }
-                } catch (FileSystemException _) {
-                    // A compaction has deleted it, or its permissions are not ours to change.
-                }
-            }
+            StoreFiles.restrictFiles(path());
         } catch (IOException e) {
             throw Failures.of(root, e);
         }
@@ -119,42 +100,6 @@ record Generation(Path root, long number) {
             Files.createFile(
                     marker(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
-        sync(root);
-    }
-
-    private void deleteFiles() throws IOException {
-        for (Path file : entries(path())) {
-            Files.deleteIfExists(file);
-        }
-        Files.deleteIfExists(path());
-    }
-
-    private static List<Path> entries(Path directory) throws IOException {
-        try (Stream<Path> entries = Files.list(directory)) {
-            return entries.toList();
-        } catch (NoSuchFileException _) {
-            return List.of();
-        }
-    }
-
-    private static void createDirectory(Path directory) throws IOException {
-        Path parent = directory.getParent();
-        if (parent != null && !Files.isDirectory(directory)) {
-            createDirectory(parent);
-            Files.createDirectories(directory, PosixFilePermissions.asFileAttribute(permissionsIn(parent)));
-            sync(parent);
-        }
-    }
-
-    /// As for a member's other files: the owner's alone, unless the directory is open to its group.
-    private static Set<PosixFilePermission> permissionsIn(Path directory) throws IOException {
-        boolean group = Files.getPosixFilePermissions(directory).containsAll(Set.of(GROUP_READ, GROUP_EXECUTE));
-        return PosixFilePermissions.fromString(group ? "rwxr-x---" : "rwx------");
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        StoreFiles.sync(root);
     }
 }

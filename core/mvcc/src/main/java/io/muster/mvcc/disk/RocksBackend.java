@@ -8,6 +8,7 @@ import io.muster.mvcc.backend.DiskFullException;
 import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Table;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -74,6 +75,11 @@ final class RocksBackend implements Backend {
         writable().flush();
         generation.restrictFiles();
         generation.complete();
+    }
+
+    /// See [Database#checkpoint].
+    void checkpoint(Path target) {
+        writable().checkpoint(target);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.muster.mvcc.disk;
 
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.BackendDirectory;
+import io.muster.mvcc.backend.Checkpoint;
+import io.muster.mvcc.backend.IncomingCheckpoint;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +19,7 @@ public final class RocksDirectory implements BackendDirectory {
     private final Path root;
     private final boolean readOnly;
 
+    private final Transfers transfers;
     private @Nullable RocksBackend current;
     private @Nullable RocksBackend staged;
     private long lastNumber;
@@ -28,6 +31,7 @@ public final class RocksDirectory implements BackendDirectory {
     private RocksDirectory(Path root, boolean readOnly) {
         this.root = root;
         this.readOnly = readOnly;
+        this.transfers = new Transfers(root);
     }
 
     /// Changes no file.
@@ -36,8 +40,13 @@ public final class RocksDirectory implements BackendDirectory {
     }
 
     @Override
-    public synchronized Backend current() {
+    public Backend current() {
+        return open();
+    }
+
+    private synchronized RocksBackend open() {
         if (current == null) {
+            endTransfers();
             Generation newest = recover();
             current = newest == null
                     ? RocksBackend.empty(new Generation(root, ++lastNumber), false, readOnly)
@@ -77,9 +86,46 @@ public final class RocksDirectory implements BackendDirectory {
     }
 
     @Override
+    public Checkpoint checkpoint() {
+        requireWritable();
+        return transfers.checkpoint(open());
+    }
+
+    @Override
+    public IncomingCheckpoint receive(long appliedIndex, long id) {
+        requireWritable();
+        return transfers.receive(appliedIndex, id);
+    }
+
+    @Override
+    public boolean hasReceived(long appliedIndex) {
+        return transfers.hasReceived(appliedIndex);
+    }
+
+    @Override
+    public synchronized Backend install(long appliedIndex) {
+        requireWritable();
+        // The current backend needs its number first, because the higher one wins.
+        var _ = open();
+        Generation generation = new Generation(root, ++lastNumber);
+        transfers.install(appliedIndex, generation);
+        RocksBackend backend = RocksBackend.existing(generation, false);
+        generation.restrictFiles();
+        replaceCurrent(backend);
+        return backend;
+    }
+
+    @Override
+    public void discardIncoming() {
+        requireWritable();
+        transfers.discardIncoming();
+    }
+
+    @Override
     public synchronized void discard() {
         requireWritable();
         close();
+        transfers.discardIncoming();
         // oldest first, so that a crash cannot bring an old one back
         Generation.list(root).forEach(Generation::delete);
         Generation.removeRoot(root);
@@ -91,6 +137,17 @@ public final class RocksDirectory implements BackendDirectory {
             closeCurrent();
         } finally {
             abandon(staged);
+            endTransfers();
+        }
+    }
+
+    private void endTransfers() {
+        try {
+            if (!readOnly) {
+                transfers.reset();
+            }
+        } catch (UncheckedIOException e) {
+            LOG.warn("cannot delete a checkpoint of the v3 store: {}", e.getMessage());
         }
     }
 
@@ -117,6 +174,10 @@ public final class RocksDirectory implements BackendDirectory {
         }
         backend.commit();
         staged = null;
+        replaceCurrent(backend);
+    }
+
+    private void replaceCurrent(RocksBackend backend) {
         RocksBackend previous = current;
         current = backend;
         try {

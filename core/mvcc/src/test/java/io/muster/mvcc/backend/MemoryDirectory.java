@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemoryDirectory implements BackendDirectory {
     private MemoryBackend current = new MemoryBackend();
     private @Nullable MemoryBackend staged;
+    private MemoryCheckpoints.@Nullable Incoming incoming;
     private boolean full;
 
     @Override
@@ -40,7 +41,43 @@ public final class MemoryDirectory implements BackendDirectory {
     }
 
     @Override
+    public synchronized Checkpoint checkpoint() {
+        current.flush();
+        return MemoryCheckpoints.of(current);
+    }
+
+    @Override
+    public synchronized IncomingCheckpoint receive(long appliedIndex, long id) {
+        if (incoming == null || !incoming.resumes(appliedIndex, id)) {
+            incoming = new MemoryCheckpoints.Incoming(appliedIndex, id);
+            incoming.diskFull(full);
+        }
+        return incoming;
+    }
+
+    @Override
+    public synchronized boolean hasReceived(long appliedIndex) {
+        return incoming != null && incoming.isAccepted(appliedIndex);
+    }
+
+    @Override
+    public synchronized Backend install(long appliedIndex) {
+        if (incoming == null || !incoming.isAccepted(appliedIndex)) {
+            throw new IllegalStateException("no checkpoint was received for entry " + appliedIndex);
+        }
+        restart(incoming.open());
+        incoming = null;
+        return current;
+    }
+
+    @Override
+    public synchronized void discardIncoming() {
+        incoming = null;
+    }
+
+    @Override
     public synchronized void discard() {
+        incoming = null;
         restart(new MemoryBackend());
     }
 
@@ -55,8 +92,11 @@ public final class MemoryDirectory implements BackendDirectory {
         restart(current.crash());
     }
 
-    /// Loses the staged backend and a random suffix of the unflushed writes.
+    /// Loses the staged backend, and a random suffix of the unflushed writes and of an incomplete checkpoint.
     public synchronized void crash(RandomGenerator random) {
+        if (incoming != null) {
+            incoming.crash(random);
+        }
         restart(current.crash(random.nextInt(current.unflushedWrites() + 1)));
     }
 
@@ -66,6 +106,9 @@ public final class MemoryDirectory implements BackendDirectory {
         current.diskFull(full);
         if (staged != null) {
             staged.diskFull(full);
+        }
+        if (incoming != null) {
+            incoming.diskFull(full);
         }
     }
 
