@@ -7,17 +7,22 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /// The queue of large writes, which sends them to the log one at a time. A small write then waits behind one
 /// large write at most, and only one large write at a time is sent to the other members, once to each. While
 /// small writes arrive too, large writes get a sixteenth of the time. May be used from any thread.
+///
+/// A write holds up the next one for half a second at most. If it takes longer, the network is the limit, and the
+/// writes in the queue would time out while a link is idle.
 public final class LargeWrites {
     /// The size from which a write counts as large.
     public static final int LEAST_BYTES = 256 << 10;
 
     private static final int REST = 15;
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     // Small writes come in bursts, so one counts for at least this long.
     private static final long SMALL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -73,8 +78,14 @@ public final class LargeWrites {
                     smallSinceNanos = sentNanos;
                     smallCame = false;
                 }
+                AtomicBoolean hasTurn = new AtomicBoolean(true);
+                scheduler.after(TURN_NANOS, () -> {
+                    if (passesTurn(hasTurn)) {
+                        sendNext();
+                    }
+                });
                 var _ = sent.thenAccept(outcome -> {
-                    if (count.decrementAndGet() > 0) {
+                    if (passesTurn(hasTurn)) {
                         rest(scheduler.nanoTime() - sentNanos, this::sendNext);
                     }
                     first.outcome().complete(outcome);
@@ -86,9 +97,14 @@ public final class LargeWrites {
         }
     }
 
+    // Ends a write's turn, once. Returns whether another write waits for it.
+    private boolean passesTurn(AtomicBoolean hasTurn) {
+        return hasTurn.getAndSet(false) && count.decrementAndGet() > 0;
+    }
+
     private void rest(long tookNanos, Runnable then) {
         if (smallCame) {
-            scheduler.after(tookNanos * REST, then);
+            scheduler.after(Math.clamp(TURN_NANOS - tookNanos, 0, tookNanos * REST), then);
         } else {
             then.run();
         }

@@ -76,6 +76,37 @@ class LargeWritesTest {
         assertEquals(3, sent.size());
     }
 
+    @Test
+    void aSlowWriteHoldsUpTheNextOneForHalfASecond() {
+        LargeWrites writes = writes(Duration.ofHours(1));
+        for (int i = 0; i < 3; i++) {
+            var _ = writes.submit(LARGE);
+        }
+        passUntil(499);
+        assertEquals(1, sent.size());
+        passUntil(600);
+        assertEquals(2, sent.size());
+        sent.getFirst().complete(DONE);
+        passUntil(999);
+        assertEquals(2, sent.size(), "its turn does not end twice");
+        passUntil(1001);
+        assertEquals(3, sent.size());
+    }
+
+    @Test
+    void theRestAfterASlowWriteEndsWithItsTurn() {
+        LargeWrites writes = writes(Duration.ofHours(1));
+        var _ = writes.submit(LARGE);
+        var _ = writes.submit(LARGE);
+        var _ = writes.submit(set("small"));
+        passUntil(400);
+        sent.getFirst().complete(DONE);
+        passUntil(499);
+        assertEquals(2, sent.size());
+        passUntil(501);
+        assertEquals(3, sent.size());
+    }
+
     private void passUntil(long millis) {
         while (timeline.runNext(TimeUnit.MILLISECONDS.toNanos(millis))) {
             // What is due happens.
