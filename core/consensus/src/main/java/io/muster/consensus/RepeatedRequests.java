@@ -14,11 +14,13 @@ import java.util.Map;
 /// for one request, the copies fill it, and the follower never catches up. So the copies become heartbeats. A link
 /// keeps the order, so the response to one of them shows that the request has arrived or is lost.
 final class RepeatedRequests {
-    // Copies of smaller requests cost little.
-    private static final int LARGE_BYTES = 16 << 10;
+    // Copies of smaller requests cost little, even on a narrow link.
+    private static final int LARGE_BYTES = 2 << 10;
 
     private final EngineNode node;
     private final Map<Long, InTransit> inTransit = new HashMap<>();
+    // By follower, the heartbeats without a number that may still get a response.
+    private final Map<Long, Integer> unanswered = new HashMap<>();
 
     private record InTransit(int term, long number) {}
 
@@ -28,10 +30,16 @@ final class RepeatedRequests {
 
     /// The message to send in place of one of the engine's.
     RaftMessage instead(long to, RaftMessage message) {
-        if (!(message instanceof AppendEntriesRequest request) || !isLarge(request)) {
+        if (!(message instanceof AppendEntriesRequest request)) {
             return message;
         }
         long number = request.getFlowControlSequenceNumber();
+        if (number == 0) {
+            unanswered.merge(to, 1, Integer::sum);
+        }
+        if (!isLarge(request)) {
+            return message;
+        }
         InTransit earlier = inTransit.get(to);
         if (earlier != null && earlier.term == request.getTerm() && earlier.number < number) {
             return TransferMessages.heartbeat(node, request.getQuerySequenceNumber(), number);
@@ -42,19 +50,21 @@ final class RepeatedRequests {
 
     /// Call with each message, before the engine handles it.
     void heard(RaftMessage message) {
-        if (inTransit.isEmpty()) {
-            return;
-        }
         long number =
                 switch (message) {
                     case AppendEntriesSuccessResponse response -> response.getFlowControlSequenceNumber();
                     case AppendEntriesFailureResponse response -> response.getFlowControlSequenceNumber();
                     default -> -1;
                 };
-        // A follower that accepts nothing new may omit the number, see [UncountedResponses] and [DiskSpaceGate].
-        inTransit.computeIfPresent(
-                MemberEndpoint.idOf(message.getSender()),
-                (_, request) -> number == 0 || number >= request.number ? null : request);
+        long from = MemberEndpoint.idOf(message.getSender());
+        if (number == 0 && unanswered.containsKey(from)) {
+            // That heartbeat was sent before the request, so its response says nothing about the request.
+            unanswered.computeIfPresent(from, (_, count) -> count == 1 ? null : count - 1);
+        } else if (number >= 0) {
+            unanswered.remove(from);
+            // A follower that accepts nothing new may omit the number, see [UncountedResponses] and [DiskSpaceGate].
+            inTransit.computeIfPresent(from, (_, request) -> number == 0 || number >= request.number ? null : request);
+        }
     }
 
     private static boolean isLarge(AppendEntriesRequest request) {
