@@ -48,6 +48,15 @@ public final class FrameKind {
     /// Report that committed entries wait for the sender's v3 store. Contains the milliseconds, 8 bytes. Version 4.
     public static final byte APPLY_DELAY = 14;
 
+    /// A leader's heartbeat while the engine's messages are overdue, see [UrgentHeartbeats]. Needs cluster version 4.
+    public static final byte HEARTBEAT = 17;
+
+    /// A follower's counterpart of [#HEARTBEAT].
+    public static final byte HEARTBEAT_RESPONSE = 18;
+
+    /// Invitation to send urgent frames back on this connection. Needs cluster version 4.
+    public static final byte RETURN_PATH = 19;
+
     /// Request to a voter before a membership change, from cluster version 4 on. Contains the number and the ID of the
     /// member to remove, or 0.
     public static final byte ROLL_CALL = 30;
@@ -57,6 +66,16 @@ public final class FrameKind {
     public static final byte ROLL_CALL_PRESENT = 31;
 
     private FrameKind() {}
+
+    /// Whether frames of this kind may overtake all others. They are small, and their order does not matter.
+    public static boolean isUrgent(byte kind) {
+        return switch (kind) {
+            case HEARTBEAT, HEARTBEAT_RESPONSE, SLOW_DISK_HEARTBEAT, READ_INDEX, READ_INDEX_IS, READ_INDEX_REFUSED ->
+                true;
+            case ROLL_CALL, ROLL_CALL_PRESENT -> true;
+            default -> false;
+        };
+    }
 
     /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.
     public static boolean isSnapshot(ByteBuffer frame) {

@@ -45,6 +45,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final SlowDiskHeartbeat heartbeat;
     private final SlowDiskLeadership leadership;
     private final StateTransfer transfer;
+    private final UrgentHeartbeats urgent;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
@@ -117,6 +118,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 transport::send,
                 outbox::versionOf,
                 this::halt);
+        this.urgent = new UrgentHeartbeats(node, clock, outbox, this::counts, transfer::handle);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);
         storage.forgetRecoveredEntries();
@@ -130,6 +132,7 @@ public final class MicroRaftEngine implements RaftEngine {
                     lostLeader.tick();
                     silentVoters.tick();
                     leadership.tick();
+                    urgent.tick();
                     transfer.tick();
                     watchdog.progressed();
                     store.noteApplied();
@@ -216,6 +219,7 @@ public final class MicroRaftEngine implements RaftEngine {
         if (!vote.ignores(message)) {
             emptyLog.hear(message, allowed -> firstElection.hear(allowed, transfer::handle));
         }
+        urgent.heard(message);
     }
 
     private void applied(long index) {
@@ -233,7 +237,9 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     private RaftMessage instead(long to, RaftMessage message) {
-        return transfer.instead(to, message);
+        RaftMessage sent = transfer.instead(to, message);
+        urgent.sent(to, sent);
+        return sent;
     }
 
     @Override
@@ -272,6 +278,12 @@ public final class MicroRaftEngine implements RaftEngine {
     @Override
     public Duration diskWait() {
         return diskWait.current();
+    }
+
+    @Override
+    public void receiveUrgent(long from, byte kind, ByteBuffer frame) {
+        var beat = UrgentHeartbeats.Beat.read(kind, frame);
+        thread.submit(() -> thread.withoutQueueing(() -> urgent.received(from, beat)));
     }
 
     @Override

@@ -54,6 +54,9 @@ public interface RaftEngine extends AutoCloseable {
     /// Handles a member's report of its [Replica#applyDelay].
     void receiveApplyDelay(long from, Duration delay);
 
+    /// Handles a [FrameKind#HEARTBEAT] or a [FrameKind#HEARTBEAT_RESPONSE].
+    void receiveUrgent(long from, byte kind, ByteBuffer frame);
+
     /// Runs a task repeatedly on the engine's thread, with this pause in between.
     void repeat(Runnable task, Duration pause);
 

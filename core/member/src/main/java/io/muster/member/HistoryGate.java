@@ -18,6 +18,7 @@ final class HistoryGate implements FrameReceiver {
     private final RaftEngine engine;
     private final Store store;
     private final FrameReceiver frames;
+    private boolean returnPath;
     private @Nullable HistoryClaim claim;
     private boolean witnessed;
     private boolean unclaimed;
@@ -36,6 +37,13 @@ final class HistoryGate implements FrameReceiver {
     }
 
     @Override
+    public FrameReceiver forReturnPath() {
+        HistoryGate gate = new HistoryGate(own, watch, engine, store, frames);
+        gate.returnPath = true;
+        return gate;
+    }
+
+    @Override
     public Greeting greeting() {
         return own.greeting();
     }
@@ -44,6 +52,10 @@ final class HistoryGate implements FrameReceiver {
     public void onGreeting(long from, ByteBuffer content) {
         HistoryClaim other = HistoryClaim.decode(from, content);
         claim = other;
+        if (returnPath) {
+            // The watch needs the claims in order, and gets them from the member's own link.
+            return;
+        }
         boolean fromTheStart = witnessed && other.history().hasId();
         witnessed |= !other.history().hasId() && !other.history().isInherited();
         engine.execute(() -> watch.claimed(other, fromTheStart));
@@ -60,6 +72,11 @@ final class HistoryGate implements FrameReceiver {
             // This member's history may change while the message waits, so the engine's thread decides.
             boolean snapshot = FrameKind.isSnapshot(frame);
             engine.receive(from, frame.position(frame.position() + 1), () -> trustIn(other, snapshot));
+        } else if (kind == FrameKind.HEARTBEAT || kind == FrameKind.HEARTBEAT_RESPONSE) {
+            // They only add to the engine's messages, so they can be dropped while a history may still change.
+            if (self.holds() && other.holds() && self.sharesHistoryWith(other)) {
+                frames.onFrame(from, frame);
+            }
         } else if (self.sharesHistoryWith(other) || (isForwarded(kind) && self.beginsWith(other))) {
             frames.onFrame(from, frame);
         }

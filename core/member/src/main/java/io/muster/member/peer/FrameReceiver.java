@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface FrameReceiver {
     /// Handles a frame. The frames of one member arrive one at a time and in the order they were sent, though
-    /// some may be missing. Must not block.
+    /// some may be missing. Urgent ones (`FrameKind.isUrgent`) may arrive earlier, on another thread. Must not
+    // block.
     ///
     /// @param from the id of the sender, from its hello
     /// @param frame valid during the call only
@@ -17,6 +18,11 @@ public interface FrameReceiver {
     /// The receiver for a new connection, which gets only that connection's frames and greetings.
     default FrameReceiver forConnection() {
         return this;
+    }
+
+    /// The receiver for the urgent frames that come back on a connection of this member, and for their greetings.
+    default FrameReceiver forReturnPath() {
+        return forConnection();
     }
 
     /// This member's current greeting; null to send none. Called for every frame that is sent.

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /// The first bytes on a link, from the member that opened it: its identity, its addresses and the member that
-/// it wants to reach. The response is one byte. After [#WELCOME], only acknowledgements follow
-/// ([LinkAcknowledgements]). After [#REFUSED] or [#GONE], a two-byte length and the reason as text follow.
+/// it wants to reach. The response is one byte. After [#WELCOME], acknowledgements and urgent frames follow
+/// ([ReturnReader]). After [#REFUSED] or [#GONE], a two-byte length and the reason as text follow.
 ///
 /// @param peerUrls the sender's addresses, for a receiver that was away while the members changed and does
 ///     not know it

@@ -1,18 +1,17 @@
 package io.muster.member.peer;
 
 import io.muster.common.os.Reason;
+import io.muster.consensus.FrameKind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.Invocable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +28,10 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     private final LinkAcceptor acceptor;
     private final FrameReceiver receiver;
     private final Callback readable = new WhenReadable();
-    private final AtomicBoolean answering = new AtomicBoolean();
+    private final ReturnWriter back;
     private ByteBuffer buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
     private volatile @Nullable Hello hello;
+    private volatile boolean invited;
     private boolean speaks;
     private long acknowledgedAt;
 
@@ -39,6 +39,12 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         super(endPoint, executor);
         this.acceptor = acceptor;
         this.receiver = acceptor.newReceiver();
+        this.back = new ReturnWriter(endPoint);
+    }
+
+    /// Sends an urgent frame on the return path. Returns false when it was not sent.
+    boolean sendBack(ByteBuffer frame) {
+        return invited && back.send(frame, receiver.greeting());
     }
 
     boolean hasHello() {
@@ -117,7 +123,11 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
                 speaks = true;
                 acceptor.speaks(from.from(), this);
             }
-            acceptor.received(from.from(), buffer.slice(start, length), receiver);
+            if (length == 1 && buffer.get(start) == FrameKind.RETURN_PATH) {
+                invited = true;
+            } else {
+                acceptor.received(from.from(), buffer.slice(start, length), receiver);
+            }
         }
         if (!buffer.hasRemaining() && buffer.capacity() > KEPT_BUFFER) {
             buffer = BufferUtil.allocateDirect(USUAL_BUFFER);
@@ -130,7 +140,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         if (objection.isEmpty()) {
             acceptor.welcomed(from.from(), this);
             acknowledgedAt = System.nanoTime();
-            answer(new byte[] {Hello.WELCOME, acceptor.acknowledgement()});
+            back.answer(Hello.WELCOME, acceptor.acknowledgement());
             return true;
         }
         LOG.warn("peer link refused peer={} reason=\"it {}\"", peer(), objection);
@@ -149,17 +159,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
         long now = System.nanoTime();
         if (hello != null && now - acknowledgedAt >= PAUSE_NANOS) {
             acknowledgedAt = now;
-            answer(new byte[] {acceptor.acknowledgement()});
-        }
-    }
-
-    // Skipped while the previous one has not been sent, because it says the same.
-    private void answer(byte[] bytes) {
-        if (answering.compareAndSet(false, true)) {
-            getEndPoint()
-                    .write(
-                            Callback.from(Invocable.InvocationType.NON_BLOCKING, () -> answering.set(false)),
-                            ByteBuffer.wrap(bytes));
+            back.answer(acceptor.acknowledgement());
         }
     }
 

@@ -72,6 +72,12 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         silent.reversed().stream().skip(SILENT_MAX).forEach(InboundLink::close);
     }
 
+    /// Sends an urgent frame on the return path of a member's link. Returns false when it was not sent.
+    boolean sendBack(long to, ByteBuffer frame) {
+        InboundLink link = speaking.get(to);
+        return link != null && link.sendBack(frame);
+    }
+
     /// Closes the links of a member.
     void close(long from) {
         open.getOrDefault(from, Set.of()).forEach(InboundLink::close);

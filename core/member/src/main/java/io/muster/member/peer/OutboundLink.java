@@ -2,7 +2,6 @@ package io.muster.member.peer;
 
 import io.muster.common.os.HeapShare;
 import io.muster.common.os.Reason;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -16,6 +15,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,10 +24,10 @@ import org.slf4j.LoggerFactory;
 /// The connection on which this member sends to one other member. It is opened again whenever it breaks.
 ///
 /// A sender writes to the socket itself, which saves a thread switch per frame. The link's own thread
-/// connects and writes the bytes that the socket did not accept at once. It also detects that the other side
-/// has closed the connection, or has not acknowledged anything for too long ([LinkAcknowledgements]). A frame
-/// is sent at most once: waiting frames are dropped when the connection breaks, and Raft sends its requests
-/// again.
+/// connects, writes the bytes that the socket did not accept at once, and reads the return path. It also detects
+/// that the other side has closed the connection, or has not acknowledged anything for too long
+/// ([LinkAcknowledgements]). A frame is sent at most once: waiting frames are dropped when the connection breaks, and
+/// Raft sends its requests again.
 final class OutboundLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
     private static final long WAITING_BYTES_MAX = HeapShare.PEER_FRAMES.bytes();
@@ -41,6 +41,7 @@ final class OutboundLink implements AutoCloseable {
     private final Duration patience;
     private final Runnable onVersion;
     private final Supplier<@Nullable Greeting> greeting;
+    private final Supplier<Consumer<ByteBuffer>> returned;
     private final Selector selector;
     private final Thread thread;
     private final ReentrantLock lock = new ReentrantLock();
@@ -57,14 +58,17 @@ final class OutboundLink implements AutoCloseable {
     /// @param peerUrls the addresses to connect to, requested for each attempt
     /// @param patience how long an expected acknowledgement may take before the link connects again
     /// @param onVersion called when a connection is up and its [#version] is known
+    /// @param returned gives the receiver of the frames on a new connection's return path
     OutboundLink(
             long peer,
             LinkDialer dialler,
             Supplier<List<String>> peerUrls,
             Duration patience,
             Runnable onVersion,
-            Supplier<@Nullable Greeting> greeting)
+            Supplier<@Nullable Greeting> greeting,
+            Supplier<Consumer<ByteBuffer>> returned)
             throws IOException {
+        this.returned = returned;
         this.onVersion = onVersion;
         this.greeting = greeting;
         this.peer = peer;
@@ -191,16 +195,17 @@ final class OutboundLink implements AutoCloseable {
         LinkChannel dialled = dialler.dial(url);
         try {
             SelectionKey key = dialled.channel().register(selector, SelectionKey.OP_READ);
-            ByteBuffer answers = ByteBuffer.allocate(64);
+            ReturnReader back = new ReturnReader(dialled, announced -> version = announced, returned.get());
             // The first acknowledgement came with the welcome. If TLS has buffered it, the selector cannot tell.
-            boolean acknowledged = readAcknowledgements(dialled, answers);
+            boolean acknowledged = back.read();
             up(url, dialled, acknowledged);
             onVersion.run();
             while (!closed) {
                 greet(dialled);
+                back.invite(this::send);
                 selector.select(LOOK_MILLIS);
                 selector.selectedKeys().clear();
-                if (isDeaf(key.isReadable() && readAcknowledgements(dialled, answers))) {
+                if (isDeaf(key.isReadable() && back.read())) {
                     // Unsent bytes of this connection must not arrive after those of the next one.
                     dialled.channel().setOption(StandardSocketOptions.SO_LINGER, 0);
                     dialled.channel().close();
@@ -214,18 +219,6 @@ final class OutboundLink implements AutoCloseable {
         } finally {
             closeQuietly(dialled);
         }
-    }
-
-    // Returns whether there were any.
-    private boolean readAcknowledgements(LinkChannel from, ByteBuffer buffer) throws IOException {
-        int count = from.read(buffer.clear());
-        if (count < 0) {
-            throw new EOFException("it closed the connection");
-        }
-        if (count > 0) {
-            version = LinkAcknowledgements.versionIn(buffer.get(count - 1));
-        }
-        return count > 0;
     }
 
     private boolean isDeaf(boolean received) {

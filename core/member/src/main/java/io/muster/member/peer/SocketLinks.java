@@ -1,6 +1,7 @@
 package io.muster.member.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.FrameKind;
 import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.membership.ClusterRecord;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The links to the other members, for frames in both directions.
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// closes links when the members change. A member of this cluster that this one does not know is accepted
 /// too, and gets its responses at the addresses in its hello. It may have been added, and may even lead,
 /// while this member was away.
+///
+/// Socket buffers and relays may hold seconds of a connection's bytes, so no order in the sender's queue could keep
+/// heartbeats timely. Urgent frames therefore take the return path of the other member's connection ([ReturnWriter]).
 public final class SocketLinks implements PeerLinks {
     /// The most links to members that this one does not know.
     static final int STRANGERS_MAX = FileDescriptors.ofProcess().unknownPeers();
@@ -69,7 +74,9 @@ public final class SocketLinks implements PeerLinks {
     public boolean send(long to, ByteBuffer frame) {
         OutboundLink link = links.get(to);
         int bytes = frame.remaining();
-        boolean sent = link != null && filter.passes(settings.selfId(), to) && link.send(frame);
+        boolean sent = link != null
+                && filter.passes(settings.selfId(), to)
+                && (overtakes(to, link, frame) || link.send(frame));
         if (sent) {
             traffic.sent(to, bytes);
         } else if (link != null) {
@@ -158,6 +165,18 @@ public final class SocketLinks implements PeerLinks {
         }
     }
 
+    // A member that gets no other frames must not take this one for reachable.
+    private boolean overtakes(long to, OutboundLink link, ByteBuffer frame) {
+        return FrameKind.isUrgent(frame.get(frame.position() + 4))
+                && link.isConnected()
+                && acceptor.sendBack(to, frame);
+    }
+
+    private Consumer<ByteBuffer> newReturnReceiver(long from) {
+        FrameReceiver ofConnection = receiver.forReturnPath();
+        return frame -> received(from, frame, ofConnection);
+    }
+
     private synchronized boolean welcome(Hello hello) {
         OutboundLink back = links.get(hello.from());
         if (closed || (back == null && strangers() >= STRANGERS_MAX)) {
@@ -218,7 +237,8 @@ public final class SocketLinks implements PeerLinks {
                     () -> peerUrls(id),
                     settings.patience(),
                     () -> closeIfOutdated(id),
-                    receiver::greeting);
+                    receiver::greeting,
+                    () -> newReturnReceiver(id));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot open a selector for a peer link", e);
         }

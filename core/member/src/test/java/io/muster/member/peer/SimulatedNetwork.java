@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.consensus.FrameKind;
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.host.loop.Timeline;
 import java.nio.ByteBuffer;
@@ -9,7 +10,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -18,8 +18,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// The network between members in a simulated world. As with TCP, frames arrive in order or not at all,
-/// lost packets cost time, and a connection breaks when nothing gets through for a while.
+/// lost packets cost time, and a connection breaks when nothing gets through for a while. Urgent frames take
+/// the return path of the receiver's connection, as in [SocketLinks].
 public final class SimulatedNetwork {
+    private static final int RETURN_PATH_VERSION = 4;
     private static final long DIAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long RESEND_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -180,15 +182,10 @@ public final class SimulatedNetwork {
     private final class Connection {
         private final Links near;
         private final long to;
-        private final Deque<Frame> sent = new ArrayDeque<>();
         private @Nullable Links far;
-        private @Nullable FrameReceiver farReceiver;
-        private @Nullable Greeting greeted;
+        private @Nullable Lane forward;
+        private @Nullable Lane back;
         private long silentSince;
-        private long deliveredNanos;
-        private boolean delivering;
-
-        private record Frame(long dueNanos, ByteBuffer bytes) {}
 
         Connection(Links near, long to) {
             this.near = near;
@@ -205,8 +202,10 @@ public final class SimulatedNetwork {
                     near.removal.received(to, verdict);
                     if (verdict == Hello.WELCOME) {
                         far = there;
-                        farReceiver = there.receiver.forConnection();
-                        greeted = null;
+                        forward = new Lane(this, near, there, there.receiver.forConnection());
+                        back = there.settings.cluster().supportedVersion() < RETURN_PATH_VERSION
+                                ? null
+                                : new Lane(this, there, near, near.receiver.forReturnPath());
                         silentSince = timeline.nanos();
                     }
                 }
@@ -217,36 +216,69 @@ public final class SimulatedNetwork {
             } else if (timeline.nanos() - silentSince > PATIENCE_NANOS) {
                 reset();
             }
-            greet();
+            if (forward != null) {
+                forward.greet();
+            }
         }
 
-        private void greet() {
-            Greeting current = near.receiver.greeting();
-            if (far != null && current != null && !current.equals(greeted)) {
+        boolean send(ByteBuffer frame) {
+            if (far == null || forward == null) {
+                return false;
+            }
+            Connection theirs = far.connections.get(near.settings.selfId());
+            Lane returning = theirs != null && theirs.far == near ? theirs.back : null;
+            boolean urgent = FrameKind.isUrgent(frame.get(frame.position() + 4));
+            (urgent && returning != null ? returning : forward).send(frame);
+            return true;
+        }
+
+        private void reset() {
+            far = null;
+            forward = null;
+            back = null;
+        }
+    }
+
+    /// One direction of a connection, until that breaks.
+    private final class Lane {
+        private final Connection connection;
+        private final Links source;
+        private final Links target;
+        private final Way way;
+        private final FrameReceiver receiver;
+        private final Deque<Frame> sent = new ArrayDeque<>();
+        private @Nullable Greeting greeted;
+        private long deliveredNanos;
+        private boolean delivering;
+
+        private record Frame(long dueNanos, ByteBuffer bytes) {}
+
+        Lane(Connection connection, Links source, Links target, FrameReceiver receiver) {
+            this.connection = connection;
+            this.source = source;
+            this.target = target;
+            this.way = new Way(source.settings.selfId(), target.settings.selfId());
+            this.receiver = receiver;
+        }
+
+        void greet() {
+            Greeting current = source.receiver.greeting();
+            if (current != null && !current.equals(greeted)) {
                 greeted = current;
                 sent.add(new Frame(timeline.nanos(), current.frame().position(4).slice()));
                 deliverAt(timeline.nanos());
             }
         }
 
-        boolean send(ByteBuffer frame) {
-            if (far == null) {
-                return false;
-            }
+        void send(ByteBuffer frame) {
             greet();
             ByteBuffer copy = ByteBuffer.allocate(frame.remaining() - 4)
                     .put(frame.slice(frame.position() + 4, frame.remaining() - 4))
                     .flip();
-            observer.sends(near.settings.selfId(), copy.slice());
-            long delay = random.nextInt(usualNanos) + slow.getOrDefault(new Way(near.settings.selfId(), to), 0L);
+            observer.sends(way.from(), copy.slice());
+            long delay = random.nextInt(usualNanos) + slow.getOrDefault(way, 0L);
             sent.add(new Frame(timeline.nanos() + delay, copy));
             deliverAt(timeline.nanos() + delay);
-            return true;
-        }
-
-        private void reset() {
-            far = null;
-            sent.clear();
         }
 
         private void deliverAt(long nanos) {
@@ -257,7 +289,7 @@ public final class SimulatedNetwork {
         }
 
         private long dueNanos(Frame next) {
-            Integer rate = bytesASecond.get(to);
+            Integer rate = bytesASecond.get(way.to());
             return rate == null
                     ? next.dueNanos()
                     : Math.max(next.dueNanos(), deliveredNanos)
@@ -267,13 +299,15 @@ public final class SimulatedNetwork {
         private void deliver() {
             delivering = false;
             Frame next = sent.peek();
-            Links there = far;
-            if (next == null || there == null) {
+            if (next == null || !(equals(connection.forward) || equals(connection.back))) {
                 return;
             }
-            if (at(to) != there) {
-                reset();
-            } else if (!passes(near.settings.selfId(), to) || there.process.isPaused()) {
+            if (at(way.to()) != target) {
+                // What the dialer sent before it ended may still arrive.
+                if (equals(connection.forward)) {
+                    connection.reset();
+                }
+            } else if (cut.contains(way) || target.process.isPaused()) {
                 deliverAt(timeline.nanos() + RESEND_NANOS);
             } else if (dueNanos(next) > timeline.nanos()) {
                 deliverAt(dueNanos(next));
@@ -283,7 +317,7 @@ public final class SimulatedNetwork {
                 if (!sent.isEmpty()) {
                     deliverAt(sent.peek().dueNanos());
                 }
-                there.received(near.settings.selfId(), next.bytes(), Objects.requireNonNull(farReceiver));
+                target.received(way.from(), next.bytes(), receiver);
             }
         }
     }

@@ -43,6 +43,7 @@ final class Clients {
     // When the time of a value is over at the earliest.
     private final Map<String, Long> lifetimes = new HashMap<>();
     private boolean clocksWereWrong;
+    private boolean mayFail = true;
     private long acknowledged;
 
     /// What the clients have seen of one history.
@@ -137,6 +138,11 @@ final class Clients {
                 .watches
                 .computeIfAbsent(member.id(), _ -> new WatchClient(world, member, member.history()))
                 .connect();
+    }
+
+    /// From now on, the cluster must serve every request.
+    void expectNoFailure() {
+        mayFail = false;
     }
 
     /// From now on, keys may go too early.
@@ -237,6 +243,9 @@ final class Clients {
     }
 
     private void mustBeRecent(Failure failure, long floor) {
+        if (failure.code() == ErrorCode.RAFT_INTERNAL && !mayFail) {
+            throw new Violation("a request failed although the cluster has no fault that explains it: " + failure);
+        }
         if (failure.code() != ErrorCode.RAFT_INTERNAL && failure.index() < floor) {
             throw new Violation(
                     "an answer of index " + failure.index() + " came after a client had been told of index " + floor);

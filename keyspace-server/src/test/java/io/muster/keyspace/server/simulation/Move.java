@@ -32,6 +32,8 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         FORCE_NEW_CLUSTER("member %d is started with --force-new-cluster"),
         VERSION("member %d gets --max-cluster-version=%d for its next start"),
         THROTTLE("each link to member %d carries %d bytes a second"),
+        NARROW("each link carries %d bytes a second"),
+        LARGE("member %d is asked to write %d bytes"),
         ROT("the disk of member %d spoils a byte"),
         KILL_AT_FORCE("member %d is to be killed at force %d from now"),
         FAIL_AT_FORCE("the disk of member %d is to fail at force %d from now"),

@@ -132,6 +132,14 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "A leader never sends again what a member had acknowledged and lost.",
                     Mutation.returns("consensus.ForgottenEntries", "lookAt", 0)),
             bug(
+                    "queued-heartbeats",
+                    "Heartbeats wait behind a large entry.",
+                    Mutation.returns("consensus.FrameKind", "isUrgent", 0)),
+            bug(
+                    "repeated-entries",
+                    "A large entry is sent again while it is in flight.",
+                    Mutation.returns("consensus.RepeatedRequests", "isLarge", 0)),
+            bug(
                     "blind-watch",
                     "A watch does not look into the history.",
                     Mutation.returns("keyspace.store.EventHistory", "scan", 0)),

@@ -11,6 +11,8 @@ import java.util.random.RandomGeneratorFactory;
 final class ScheduleGenerator {
     private static final int MILLIS_MAX = 20_000;
     private static final int FAULTS_MAX = 12;
+    // One of so many schedules has narrow links as its only fault.
+    private static final int NARROW_SEEDS = 23;
     private static final int KEYS = 6;
     private static final int[] SIZES = {3, 4, 5, 3, 4, 5, 3, 5, 2, 1};
 
@@ -50,7 +52,11 @@ final class ScheduleGenerator {
     static Schedule generate(long seed, int members) {
         int founders = members == 0 ? SIZES[Math.floorMod(seed, SIZES.length)] : members;
         ScheduleGenerator generator = new ScheduleGenerator(seed, founders);
-        generator.fill();
+        if (Math.floorMod(seed, NARROW_SEEDS) == 0) {
+            generator.moves.addAll(NarrowLinks.moves(generator.random, founders));
+        } else {
+            generator.fill();
+        }
         return new Schedule(seed, founders, generator.moves);
     }
 
@@ -80,10 +86,22 @@ final class ScheduleGenerator {
         if (random.nextInt(4) == 0) {
             mixVersions(millis);
         }
+        if (random.nextInt(8) == 0) {
+            writeLargeValues(millis);
+        }
         if (random.nextBoolean()) {
             useV3(millis);
         }
         moves.addAll(SlowDiskMoves.generate(random, members, millis));
+    }
+
+    // Other faults then strike while urgent frames overtake an entry.
+    private void writeLargeValues(int millis) {
+        for (int i = 1 + random.nextInt(4); i > 0; i--) {
+            long at = moment(millis) - random.nextInt(1_000);
+            moves.add(Move.of(at, Kind.NARROW, 5_000));
+            moves.add(Move.of(at, Kind.LARGE, member(), 2_000 + random.nextInt(10_000)));
+        }
     }
 
     // Calls come in bursts, so that they overlap and closely follow each other's responses.

@@ -21,6 +21,7 @@ final class Simulation {
     private final Story story = new Story();
     private final World world;
     private final Operator operator;
+    private final NarrowLinks links;
     private int writes;
     private @Nullable Move diskTrial;
 
@@ -28,6 +29,7 @@ final class Simulation {
         this.schedule = schedule;
         this.world = new World(schedule.seed(), schedule.members(), story);
         this.operator = new Operator(world);
+        this.links = new NarrowLinks(world, schedule);
     }
 
     /// The result of a run.
@@ -79,7 +81,7 @@ final class Simulation {
 
     private void perform(Move move) {
         switch (move.kind()) {
-            case WRITE, READ, USER, BACKUP, CALL, WATCH, STOP, PAUSE -> {
+            case WRITE, LARGE, READ, USER, BACKUP, CALL, WATCH, STOP, PAUSE -> {
                 SimulatedMember member = world.member(move.number(0));
                 if (member != null && member.isRunning()) {
                     ask(member, move);
@@ -121,6 +123,10 @@ final class Simulation {
                 tell(move);
                 world.network().throttle(move.number(0), move.number(1));
             }
+            case NARROW -> {
+                tell(move);
+                links.narrow(move.number(0));
+            }
             case LATENCY -> {
                 tell(move);
                 world.network().takes((int) TimeUnit.MILLISECONDS.toNanos(move.number(0)));
@@ -145,6 +151,7 @@ final class Simulation {
         switch (move.kind()) {
             case WRITE ->
                 world.clients().write(member, command(move, member.history().log()), move.millis() + move.number(3));
+            case LARGE -> links.write(member, move.number(1));
             case READ -> world.clients().read(member, key(move.number(1)));
             case USER ->
                 world.clients()
