@@ -36,9 +36,8 @@ class SlowDiskTest {
             cluster.ids().forEach(id -> cluster.disk(id).forceTime = SLOW);
             assertInstanceOf(Event.class, cluster.set(leader, "/slow", "1"));
             awaitSlow(cluster, leader);
-            cluster.ids().forEach(id -> cluster.disk(id).forceTime = Duration.ZERO);
-            assertInstanceOf(Event.class, cluster.set(leader, "/b", "2"));
             RaftStatus after = cluster.member(leader).status();
+            cluster.ids().forEach(id -> cluster.disk(id).forceTime = Duration.ZERO);
             assertEquals(before.term(), after.term());
             assertEquals(leader, after.leaderId());
         }

@@ -103,6 +103,20 @@ class ExaminationTest {
     }
 
     @Test
+    void promisesNoElectionWhenASlowDiskHoldsUpTheQuorum() {
+        Report slow = new Report();
+        slow.trouble = "slow";
+        var members = List.of(new Report().as(1), slow.as(2), slow.as(3));
+
+        String remedy = new Examination(false, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members)
+                .findings()
+                .getFirst()
+                .remedy();
+
+        assertEquals("repair or relieve the slow disk of member m2, member m3", remedy.split(";", -1)[0]);
+    }
+
+    @Test
     void blamesOnlyTheOddClockAndNoSlowResponse() {
         assertEquals("warning clock 3", findings(third -> third.skew = 1500));
         assertEquals("warning clock 3", findings(third -> third.skew = -1500));
