@@ -94,6 +94,7 @@ public final class DataDir implements MemberFiles {
             }
         }
         if (MemberDir.isForeign(dataDir)) {
+            MemberDir.checkIdentity(dataDir);
             throw new UnusableDataDir("data directory " + dataDir
                     + " was written by another etcd and cannot be taken over; choose an empty one with --data-dir");
         }

@@ -77,6 +77,20 @@ public final class MemberDir {
         return Stream.of("wal", "snap").map(in(dataDir)::resolve).anyMatch(MemberDir::hasFilesOfEtcd);
     }
 
+    /// Fails when a Muster member has left files but no identity. Its snapshots would pass for those of etcd.
+    public static void checkIdentity(Path dataDir) {
+        Path home = TakenOverDir.home(dataDir);
+        Path member = in(home);
+        String[] segments = member.resolve("wal").toFile().list((_, name) -> name.endsWith(".log"));
+        boolean used = (segments != null && segments.length > 0)
+                || Stream.of("history", "wal-dir").map(member::resolve).anyMatch(Files::exists);
+        if (used && identity(home).isEmpty()) {
+            throw new UnusableDataDir(
+                    "data directory " + dataDir + " holds the data of a Muster member, but " + member.resolve(IDENTITY)
+                            + " is missing; put that file back from a copy of this directory, or move the directory away and start with --join");
+        }
+    }
+
     private static boolean hasFilesOfEtcd(Path folder) {
         String[] names =
                 folder.toFile().list((_, name) -> name.endsWith(".wal") || name.endsWith(".snap") || name.equals("db"));

@@ -87,6 +87,15 @@ class DataDirTest {
     }
 
     @Test
+    void aMissingIdentityIsNamed() throws IOException {
+        DataDir.open(root, null, OURS).close();
+        Files.createFile(root.resolve("member/wal/0000000000000001.log"));
+        Files.createFile(root.resolve("member/snap/0000000000000001-0000000000000001.snap"));
+        Files.delete(root.resolve("member/identity"));
+        assertTrue(refusal(OURS).contains(root.resolve("member/identity") + " is missing"));
+    }
+
+    @Test
     void anUnreadableIdentityIsNamed() throws IOException {
         Files.writeString(root.resolve("identity"), "format=9\n");
         assertTrue(refusal(OURS).contains(root.resolve("identity") + ": format 9 was written by another release"));

@@ -2,6 +2,7 @@ package io.muster.offline.etcd;
 
 import io.muster.common.os.Reason;
 import io.muster.host.process.FileLocks;
+import io.muster.storage.MemberDir;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ record EtcdDirectory(List<Path> logs, List<Path> snapshots, Path snap) {
                     + dataDir.toAbsolutePath().normalize().getParent());
         }
         if (logs.isEmpty()) {
+            MemberDir.checkIdentity(dataDir);
             throw new UnusableDataDir(
                     "data directory " + dataDir + " was written by another etcd, but its log is not in "
                             + member.resolve("wal") + "; name the directory of the log with --wal-dir, or restore "
