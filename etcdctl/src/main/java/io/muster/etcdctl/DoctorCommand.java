@@ -32,6 +32,14 @@ final class DoctorCommand {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final List<String> NEED_QUORUM = List.of("quorum", "member-down", "peer-url");
 
+    private static final String UNCHECKED = "unchecked";
+    // A member with one of these findings may not have been examined.
+    private static final List<String> NOT_EXAMINED = List.of(UNCHECKED, "member-down", "divergence");
+    private static final String NO_ROUTE = "it is not the client URL of a current Muster member";
+    private static final int ATTEMPTS = 3;
+    // Longer than a member reuses its diagnosis.
+    private static final Duration PAUSE = Duration.ofMillis(1100);
+
     private final Cluster cluster;
     private final Terminal terminal;
 
@@ -47,6 +55,22 @@ final class DoctorCommand {
         if (!List.of("simple", "json").contains(format)) {
             throw SnapshotCommands.fault("doctor has no output format '" + format + "'; use simple or json");
         }
+        List<Problem> findings = examine();
+        for (int attempt = 1;
+                attempt < ATTEMPTS
+                        && findings.stream()
+                                .anyMatch(finding ->
+                                        finding.error() && finding.check().equals(UNCHECKED));
+                attempt++) {
+            Thread.sleep(PAUSE);
+            findings = examine();
+        }
+        long errors = findings.stream().filter(Problem::error).count();
+        print(findings, errors, format);
+        return errors == 0 ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
+    }
+
+    private List<Problem> examine() throws InterruptedException {
         List<String> given = cluster.endpoints().stream().map(Endpoint::url).toList();
         List<Visit> visits = visit(given);
         Map<String, Diagnosis> views = views(visits);
@@ -58,17 +82,36 @@ final class DoctorCommand {
                 .filter(url -> !given.contains(url) && (!secure || url.startsWith("https:")))
                 .distinct()
                 .toList();
-        views.putAll(views(visit(learned)));
+        List<Visit> further = visit(learned);
+        views.putAll(views(further));
         views.values().removeIf(view -> !clusters.contains(view.cluster()));
-        List<Problem> findings = Stream.concat(
+        // Release 0.1.0 cannot report its state.
+        boolean mixed = Stream.concat(visits.stream(), further.stream())
+                .anyMatch(visit -> visit.failure().equals(NO_ROUTE));
+        return Stream.concat(
                         visits.stream()
                                 .filter(visit -> visit.diagnosis() == null)
                                 .map(DoctorCommand::unreachable),
-                        merge(views).stream())
+                        merge(views).stream()
+                                .filter(finding ->
+                                        !finding.check().equals(UNCHECKED) || !isExamined(finding.member(), views))
+                                .map(finding ->
+                                        finding.check().equals(UNCHECKED) && !mixed ? asError(finding) : finding))
+                .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
-        long errors = findings.stream().filter(Problem::error).count();
-        print(findings, errors, format);
-        return errors == 0 ? ExitCode.OK : ExitCode.CLUSTER_UNHEALTHY;
+    }
+
+    // A member without a quorum may not know the other one at all.
+    private static boolean isExamined(String member, Map<String, Diagnosis> views) {
+        return views.values().stream()
+                .anyMatch(view -> view.quorum()
+                        && view.findings().stream()
+                                .noneMatch(finding ->
+                                        finding.member().equals(member) && NOT_EXAMINED.contains(finding.check())));
+    }
+
+    private static Problem asError(Problem finding) {
+        return new Problem(true, finding.check(), finding.member(), finding.problem(), finding.remedy());
     }
 
     private static Problem unreachable(Visit visit) {
@@ -125,7 +168,6 @@ final class DoctorCommand {
         return merged.values().stream()
                 .filter(finding ->
                         !merged.containsKey("histories") || !finding.check().equals("member-down"))
-                .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
     }
 
@@ -174,12 +216,7 @@ final class DoctorCommand {
             HttpResponse response = cluster.askOne(Endpoint.parse(url), HttpRequest.get(Diagnosis.PATH));
             return response.status() == 200
                     ? new Visit(url, Diagnosis.read(response.body()), "")
-                    : new Visit(
-                            url,
-                            null,
-                            response.status() == 404
-                                    ? "it is not the client URL of a current Muster member"
-                                    : "HTTP status " + response.status());
+                    : new Visit(url, null, response.status() == 404 ? NO_ROUTE : "HTTP status " + response.status());
         } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
             return new Visit(url, null, Reason.of(e));
         } catch (CommandFailure e) {

@@ -1,0 +1,91 @@
+package io.muster.etcdctl;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import io.muster.keyspace.wire.Diagnosis;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// Members that have not reported their state.
+class DoctorCommandTest {
+    private static final CommandLine HEALTHY = new CommandLine(0, "no problems found\n", "");
+
+    private final List<HttpServer> servers = new ArrayList<>();
+
+    @AfterEach
+    void stop() {
+        servers.forEach(server -> server.stop(0));
+    }
+
+    @Test
+    void failsWhenTheyNeverReport() throws IOException {
+        CommandLine result = doctor(member(unchecked(List.of(), "a", "b")));
+
+        assertEquals(5, result.exitCode());
+        assertTrue(result.out().endsWith("errors: 2, warnings: 0\n"), result.out());
+    }
+
+    @Test
+    void asksAgain() throws IOException {
+        assertEquals(HEALTHY, doctor(member(unchecked(List.of(), "a"), unchecked(List.of()))));
+    }
+
+    @Test
+    void aReportToAnyMemberSuffices() throws IOException {
+        String other = member(unchecked(List.of(), "a"));
+
+        assertEquals(HEALTHY, doctor(member(unchecked(List.of(other), "b"))));
+    }
+
+    @Test
+    void aReleaseThatCannotReportIsOnlyAWarning() throws IOException {
+        String old = member();
+        CommandLine result = doctor(member(unchecked(List.of(old), "b")));
+
+        assertEquals(0, result.exitCode());
+        assertTrue(result.out().endsWith("errors: 0, warnings: 1\n"), result.out());
+    }
+
+    private static Diagnosis unchecked(List<String> clientUrls, String... members) {
+        return new Diagnosis(
+                "c1",
+                "1",
+                true,
+                clientUrls,
+                Stream.of(members)
+                        .map(id -> new Problem(false, "unchecked", id, id + " has not reported", "retry"))
+                        .toList());
+    }
+
+    /// Serves these diagnoses in turn, and repeats the last one. Without any, it lacks the route.
+    private String member(Diagnosis... diagnoses) throws IOException {
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        AtomicInteger requests = new AtomicInteger();
+        if (diagnoses.length > 0) {
+            server.createContext(Diagnosis.PATH, exchange -> {
+                byte[] body = diagnoses[Math.min(requests.getAndIncrement(), diagnoses.length - 1)].toJson();
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+                exchange.close();
+            });
+        }
+        server.start();
+        servers.add(server);
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    private static CommandLine doctor(String endpoint) {
+        return CommandLine.run(Map.of(), "", List.of("--endpoints=" + endpoint, "doctor"));
+    }
+}
