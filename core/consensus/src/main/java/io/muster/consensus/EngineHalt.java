@@ -27,7 +27,8 @@ final class EngineHalt {
                 halt.halt(
                         fault instanceof OutOfMemoryError
                                 ? Halt.OUT_OF_MEMORY
-                                : "member halted, so that it acknowledges nothing it could lose: " + describe(fault));
+                                : "member halted, so that it acknowledges nothing it could lose: " + describe(fault),
+                        fault);
             } catch (OutOfMemoryError e) {
                 halt.halt(Halt.OUT_OF_MEMORY);
             }

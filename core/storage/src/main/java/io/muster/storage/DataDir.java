@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /// member/addresses  new peer URLs that the log does not have yet
 /// member/checksums  of all files, until the first start from a restored backup
 /// member/condemned  the reason why no member may start from this directory
+/// member/damaged    damage that was found, until it is repaired
 /// member/lacking    present while the log lacks entries that the other members had
 /// member/starting   present until the first log file exists
 /// member/wal-dir    the directory of the log, if it is kept elsewhere
@@ -172,7 +173,7 @@ public final class DataDir implements MemberFiles {
 
     private static DataDir openHome(Path dataDir, @Nullable Path walDir, MemberIdentity wanted, Disk disk) {
         Optional<MemberIdentity> present = inspect(dataDir);
-        present.ifPresent(found -> checkSame(dataDir, found, wanted));
+        present.ifPresent(found -> found.requireSame(wanted, dataDir));
         try {
             checkMember(dataDir, walDir, disk);
             FilePermissions.makeDirectory(dataDir);
@@ -269,6 +270,11 @@ public final class DataDir implements MemberFiles {
     }
 
     @Override
+    public DamageFiles damage() {
+        return new Quarantine(member, wal());
+    }
+
+    @Override
     public boolean isLacking() {
         return Files.exists(member.resolve(LACKING));
     }
@@ -329,21 +335,6 @@ public final class DataDir implements MemberFiles {
             lock.close();
         } catch (IOException e) {
             LOG.warn("cannot release the lock of {}: {}", path, Reason.of(e));
-        }
-    }
-
-    private static void checkSame(Path dataDir, MemberIdentity found, MemberIdentity wanted) {
-        if (found.clusterId() != wanted.clusterId()) {
-            throw new UnusableDataDir("data directory " + dataDir + " belongs to cluster "
-                    + Long.toHexString(found.clusterId()) + ", not to cluster "
-                    + Long.toHexString(wanted.clusterId())
-                    + "; choose another with --data-dir, or remove it if that cluster is gone");
-        }
-        if (found.memberId() != wanted.memberId()) {
-            throw new UnusableDataDir("data directory " + dataDir + " belongs to member "
-                    + Long.toHexString(found.memberId()) + ", not to member "
-                    + Long.toHexString(wanted.memberId())
-                    + "; choose another with --data-dir, or start the member it belongs to");
         }
     }
 

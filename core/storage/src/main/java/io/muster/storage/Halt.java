@@ -10,6 +10,11 @@ public interface Halt {
     /// caller must then stop by itself.
     void halt(String line);
 
+    /// The same, with the fault that caused it.
+    default void halt(String line, Throwable fault) {
+        halt(line);
+    }
+
     /// Ends the JVM without its shutdown hooks, which could still acknowledge writes.
     static Halt process() {
         return line -> {

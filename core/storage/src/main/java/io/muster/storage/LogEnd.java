@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /// A position up to which the WAL was durable. It is saved at a clean stop, because a WAL that was shortened afterwards
 /// looks like one whose last write was interrupted. The WAL only grows, so an outdated position is still a lower bound.
@@ -24,8 +25,8 @@ public record LogEnd(long sequence, int offset) {
         }
         Matcher text = TEXT.matcher(Files.readString(file, StandardCharsets.ISO_8859_1));
         if (!text.matches()) {
-            throw new UnusableDataDir(
-                    file + " is damaged; restore it, or delete it to skip the check of the WAL's length");
+            LoggerFactory.getLogger(LogEnd.class).warn("{} is damaged, so the length of the WAL is not checked", file);
+            return UNKNOWN;
         }
         return new LogEnd(Long.parseLong(text.group(1)), Integer.parseInt(text.group(2)));
     }
@@ -37,9 +38,10 @@ public record LogEnd(long sequence, int offset) {
     /// The error for a WAL that ends before this position.
     ///
     /// @param fault what is wrong with the segment
-    UnusableDataDir notReached(Path wal, String fault) {
-        return new UnusableDataDir("log file " + wal.resolve(WriteAheadLog.segmentName(sequence)) + " " + fault
-                + ", but it had " + offset + " bytes of records when the member stopped; restore it"
-                + UnusableDataDir.OR_REJOIN);
+    DamagedData notReached(Path wal, String fault) {
+        return DamagedData.ofLog(
+                "log file " + wal.resolve(WriteAheadLog.segmentName(sequence)) + " " + fault + ", but it had " + offset
+                        + " bytes of records when the member stopped",
+                "it");
     }
 }

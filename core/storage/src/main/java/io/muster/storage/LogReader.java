@@ -75,7 +75,17 @@ final class LogReader {
     /// @param unneededThrough the last entry that no recovery needs
     /// @throws UnusableDataDir when the log is damaged or does not reach from the snapshot to its end
     static Contents read(MemberPaths files, Disk disk, long snapshotIndex, long unneededThrough) throws IOException {
-        return new LogReader(files, disk, snapshotIndex, unneededThrough).readSegments();
+        try {
+            return new LogReader(files, disk, snapshotIndex, unneededThrough).readSegments();
+        } catch (DamagedData e) {
+            if (unneededThrough >= snapshotIndex) {
+                throw e;
+            }
+            // The damage may be in a segment that only an older snapshot needs.
+            Contents needed = new LogReader(files, disk, snapshotIndex, snapshotIndex).readSegments();
+            LOG.warn("{}; the newest snapshot does not need that file", e.finding());
+            return needed;
+        }
     }
 
     private Contents readSegments() throws IOException {
@@ -86,14 +96,17 @@ final class LogReader {
                 .toList();
         long newestSequence = paths.isEmpty() ? 0 : sequenceOf(paths.getLast());
         if (paths.isEmpty()) {
-            checkIsNotAll(0, 0);
+            if (wasThere(0)) {
+                throw new UnusableDataDir("the log in " + files.wal() + " is gone, though the member had one: mount its"
+                        + " disk, name its directory with --wal-dir, or restore it" + UnusableDataDir.OR_REJOIN);
+            }
         } else if (newestSequence < savedEnd.sequence()) {
             throw savedEnd.notReached(directory, "is missing");
         } else if (removeIfEmpty(paths)) {
             paths = paths.subList(0, paths.size() - 1);
         }
         int first = firstNeeded(paths);
-        paths.subList(0, first).forEach(path -> closed.add(new ClosedSegment(path, unneededThrough)));
+        paths.subList(0, first).forEach(path -> closed.add(new ClosedSegment(path, unneededThrough, 0)));
         Tail tail = null;
         for (Path path : paths.subList(first, paths.size())) {
             long sequence = sequenceOf(path);
@@ -108,9 +121,9 @@ final class LogReader {
             } else {
                 releaseCommitted();
                 try (OpenFile file = disk.open(path)) {
-                    replay(path, scan(path, file, false), sequence);
+                    int end = replay(path, scan(path, file, false), sequence);
+                    closed.add(new ClosedSegment(path, highestIndex, end));
                 }
-                closed.add(new ClosedSegment(path, highestIndex));
             }
         }
         checkReaches(directory);
@@ -127,7 +140,9 @@ final class LogReader {
                 return false;
             }
         }
-        checkIsNotAll(paths.size() - 1, sequenceOf(newest));
+        if (paths.size() == 1 && wasThere(sequenceOf(newest))) {
+            throw DamagedData.ofLog("log file " + newest + " is damaged at offset 0: it has no records", "it");
+        }
         disk.delete(newest);
         return true;
     }
@@ -182,17 +197,16 @@ final class LogReader {
 
     // The previous segment is kept until the next one has a record, and a snapshot never exists without a
     // log.
-    private void checkIsNotAll(int others, long newestSequence) {
-        if (others == 0 && (snapshotIndex > 0 || newestSequence > 1 || (newestSequence == 1 && files.hadLog()))) {
-            throw new UnusableDataDir("the log in " + files.wal() + " is gone, though the member had one: mount its"
-                    + " disk, name its directory with --wal-dir, or restore it" + UnusableDataDir.OR_REJOIN);
-        }
+    private boolean wasThere(long newestSequence) {
+        return snapshotIndex > 0 || newestSequence > 1 || (newestSequence == 1 && files.hadLog());
     }
 
     private void checkIsNext(Path path, long newerSequence) {
         if (sequenceOf(path) != newerSequence - 1) {
-            throw new UnusableDataDir("log file " + files.wal().resolve(WriteAheadLog.segmentName(newerSequence - 1))
-                    + " is missing, but older ones exist; restore it" + UnusableDataDir.OR_REJOIN);
+            throw DamagedData.ofLog(
+                    "log file " + files.wal().resolve(WriteAheadLog.segmentName(newerSequence - 1))
+                            + " is missing, but older ones exist",
+                    "it");
         }
     }
 
@@ -202,7 +216,7 @@ final class LogReader {
             buffer = ByteBuffer.allocateDirect(size);
         }
         ByteBuffer bytes = buffer.clear().limit(size);
-        file.read(bytes, 0);
+        SegmentScan.readBytes(path, file, bytes, 0);
         SegmentScan scan = SegmentScan.read(path, bytes.flip(), last, snapshotIndex);
         if (sequenceOf(path) == savedEnd.sequence() && scan.end() < savedEnd.offset()) {
             throw savedEnd.notReached(files.wal(), "is truncated or damaged at offset " + scan.end());
@@ -230,8 +244,7 @@ final class LogReader {
     // Returns the position after the last record.
     private int replay(Path path, SegmentScan scan, long sequence) {
         if (scan.records().isEmpty() || !(scan.records().getFirst() instanceof LogRecord.Head head)) {
-            throw new UnusableDataDir(
-                    "log file " + path + " has an invalid header; restore it" + UnusableDataDir.OR_REJOIN);
+            throw DamagedData.ofLog("log file " + path + " has an invalid header", "it");
         }
         checkHead(path, head, sequence);
         for (int i = 1; i < scan.records().size(); i++) {
@@ -269,8 +282,8 @@ final class LogReader {
 
     private void append(Path path, LogRecord.Entry entry) {
         if (begun && entry.index() != lastIndex + 1) {
-            throw new UnusableDataDir("log file " + path + " has entry " + entry.index() + " right after entry "
-                    + lastIndex + "; restore the log" + UnusableDataDir.OR_REJOIN);
+            throw DamagedData.ofLog(
+                    "log file " + path + " has entry " + entry.index() + " right after entry " + lastIndex, "the log");
         }
         begun = true;
         lastIndex = entry.index();
@@ -289,9 +302,10 @@ final class LogReader {
 
     private void replace(Path path, long index) {
         if (index > snapshotIndex) {
-            throw new UnusableDataDir("log file " + path + " continues from a snapshot at entry " + index
-                    + " that is missing or damaged in " + files.snap()
-                    + "; restore it" + UnusableDataDir.OR_REJOIN);
+            throw DamagedData.ofLog(
+                    "log file " + path + " continues from a snapshot at entry " + index
+                            + " that is missing or damaged in " + files.snap(),
+                    "it");
         }
         // The next record need not be the following entry: some kept entries may be in a segment that is not
         // read.
@@ -301,9 +315,11 @@ final class LogReader {
 
     private void checkReaches(Path directory) {
         if (!entries.isEmpty() && entries.getFirst().index() != entriesAfter + 1) {
-            throw new UnusableDataDir("the log in " + directory + " begins with entry "
-                    + entries.getFirst().index() + ", but the newest sound snapshot ends with entry " + snapshotIndex
-                    + "; restore what is missing" + UnusableDataDir.OR_REJOIN);
+            throw DamagedData.ofLog(
+                    "the log in " + directory + " begins with entry "
+                            + entries.getFirst().index() + ", but the newest sound snapshot ends with entry "
+                            + snapshotIndex,
+                    "what is missing");
         }
     }
 

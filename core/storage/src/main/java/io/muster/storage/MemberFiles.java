@@ -42,6 +42,8 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
 
     void saveAddresses(PendingAddresses addresses) throws IOException;
 
+    DamageFiles damage();
+
     /// Whether the log is known to lack entries.
     boolean isLacking();
 

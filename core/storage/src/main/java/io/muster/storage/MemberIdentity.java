@@ -2,6 +2,7 @@ package io.muster.storage;
 
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -65,6 +66,22 @@ public record MemberIdentity(
     public MemberIdentity raisedTo(int version) {
         return new MemberIdentity(
                 clusterId, memberId, members, founders, fromBackup, Math.max(clusterVersion, version));
+    }
+
+    /// Fails unless this identity, which a data directory has, is that of the wanted member.
+    void requireSame(MemberIdentity wanted, Path dataDir) {
+        if (clusterId != wanted.clusterId()) {
+            throw new UnusableDataDir("data directory " + dataDir + " belongs to cluster "
+                    + Long.toHexString(clusterId) + ", not to cluster "
+                    + Long.toHexString(wanted.clusterId())
+                    + "; choose another with --data-dir, or remove it if that cluster is gone");
+        }
+        if (memberId != wanted.memberId()) {
+            throw new UnusableDataDir("data directory " + dataDir + " belongs to member "
+                    + Long.toHexString(memberId) + ", not to member "
+                    + Long.toHexString(wanted.memberId())
+                    + "; choose another with --data-dir, or start the member it belongs to");
+        }
     }
 
     String toText() {

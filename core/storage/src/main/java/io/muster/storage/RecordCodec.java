@@ -91,6 +91,35 @@ final class RecordCodec {
                 : new Placed(record, segment.getInt(position + 12), position + padded(HEADER + length));
     }
 
+    /// Whether the header at `position` could be that of the next record, whatever its checksum.
+    ///
+    /// @param lastBatch the start of the previous record's batch
+    static boolean hasPlausibleHeader(ByteBuffer segment, int position, int lastBatch) {
+        int length = segment.getInt(position);
+        int type = segment.getInt(position + 8);
+        int batchStart = segment.getInt(position + 12);
+        boolean fits =
+                switch ((byte) (type >>> 24)) {
+                    case HEAD -> length == 32;
+                    case ENTRY -> length >= 16;
+                    case VOTE, REPLACED -> length == 16;
+                    case TRUNCATED, COMMITTED -> length == 8;
+                    default -> false;
+                };
+        return fits && (type & 0xFFFFFF) == 0 && (batchStart == position || batchStart == lastBatch);
+    }
+
+    /// Whether the record at `position` would match its checksum if its header had this length.
+    static boolean matchesWithLength(ByteBuffer segment, int position, int length) {
+        if (length < 0 || length > segment.limit() - position - HEADER) {
+            return false;
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(4).putInt(0, length));
+        crc.update(segment.slice(position + 8, HEADER - 8 + length));
+        return segment.getInt(position + 4) == (int) crc.getValue();
+    }
+
     /// A record with its place.
     ///
     /// @param batchStart the start of the batch that it was forced with

@@ -1,7 +1,10 @@
 package io.muster.storage;
 
+import io.muster.common.os.Reason;
 import io.muster.storage.RecordCodec.Placed;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +24,7 @@ record SegmentScan(List<LogRecord> records, List<Integer> ends, int lastBatch, i
     ///
     /// @param last whether this is the newest segment; only its end can be incomplete
     /// @param snapshotIndex entries up to this index are returned without their payload
-    /// @throws UnusableDataDir when forced data is damaged, naming file and offset
+    /// @throws DamagedData when a crash does not explain a bad record, naming file and offset
     static SegmentScan read(Path file, ByteBuffer segment, boolean last, long snapshotIndex) {
         List<LogRecord> records = new ArrayList<>();
         List<Integer> ends = new ArrayList<>();
@@ -40,12 +43,34 @@ record SegmentScan(List<LogRecord> records, List<Integer> ends, int lastBatch, i
             placed = RecordCodec.read(segment, position);
         }
         boolean clean = isZero(segment, position);
-        if (!clean && (!last || forcedLater(segment, position))) {
-            throw new UnusableDataDir("log file " + file + " is damaged at offset " + position
-                    + ": the record there does not match its checksum, and it had been written in full;"
-                    + " restore the file" + UnusableDataDir.OR_REJOIN);
+        if (!clean && !isHarmless(new TornWrite(segment, position), last, lastBatch)) {
+            throw damaged(file, position);
         }
         return new SegmentScan(records, ends, lastBatch, position, !clean);
+    }
+
+    static DamagedData damaged(Path file, int position) {
+        return DamagedData.ofLog(
+                "log file " + file + " is damaged at offset " + position
+                        + ": the record there does not match its checksum, and it had been written in full",
+                "the file");
+    }
+
+    /// Fills a buffer from an open segment. A disk reports a lost sector as an I/O error.
+    static void readBytes(Path path, Disk.OpenFile file, ByteBuffer into, int position) throws IOException {
+        try {
+            file.read(into, position);
+        } catch (ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            throw DamagedData.ofLog(
+                    "log file " + path + " is damaged at offset " + (position + into.position()) + ": " + Reason.of(e),
+                    "the file");
+        }
+    }
+
+    private static boolean isHarmless(TornWrite rest, boolean last, int lastBatch) {
+        return last ? !forcedLater(rest.segment(), rest.start()) && rest.isPossible(lastBatch) : rest.isBlank();
     }
 
     // Records are written only after the previous batch was forced. So a later record whose batch starts

@@ -6,10 +6,13 @@ import io.muster.storage.Disk.OpenFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 
 /// A durable snapshot of the state after the entries up to its index.
 ///
@@ -157,6 +160,11 @@ public final class Snapshot {
     ///
     /// @throws Damaged with the fault of the file
     static Snapshot open(Disk disk, Path path, long clusterId) throws IOException, Damaged {
+        return open(disk, path, clusterId, _ -> {});
+    }
+
+    /// The same, and reports the size of each piece that was read.
+    static Snapshot open(Disk disk, Path path, long clusterId, LongConsumer afterBytes) throws IOException, Damaged {
         try (OpenFile file = disk.open(path)) {
             long size = file.size();
             ByteBuffer begin = ByteBuffer.allocate((int) Math.min(size, SnapshotHeader.LARGEST));
@@ -169,11 +177,16 @@ public final class Snapshot {
             }
             ByteBuffer trailer = ByteBuffer.allocate(4);
             file.read(trailer, start + length);
-            BlockChecksums sums = sums(file, start, length);
+            BlockChecksums sums = sums(file, start, length, afterBytes);
             if (trailer.getInt(0) != sums.whole()) {
                 throw new Damaged("is damaged after offset " + start);
             }
             return new Snapshot(header.meta(), disk, path, start, length, sums, readV3(file, start, length));
+        } catch (FileSystemException | ClosedChannelException e) {
+            throw e;
+        } catch (IOException e) {
+            // A disk reports a lost sector as an I/O error.
+            throw new Damaged("cannot be read: " + Reason.of(e));
         }
     }
 
@@ -194,12 +207,18 @@ public final class Snapshot {
 
     /// Reads a payload to compute its checksums.
     static BlockChecksums sums(OpenFile file, int start, long length) throws IOException {
+        return sums(file, start, length, _ -> {});
+    }
+
+    private static BlockChecksums sums(OpenFile file, int start, long length, LongConsumer afterBytes)
+            throws IOException {
         BlockChecksums sums = new BlockChecksums();
         byte[] piece = new byte[(int) Math.min(PIECE, length)];
         for (long at = 0; at < length; at += PIECE) {
             int size = (int) Math.min(PIECE, length - at);
             file.read(ByteBuffer.wrap(piece, 0, size), start + at);
             sums.update(piece, 0, size);
+            afterBytes.accept(size);
         }
         return sums;
     }

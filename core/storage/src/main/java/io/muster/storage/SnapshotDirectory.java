@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,6 +124,29 @@ public final class SnapshotDirectory {
             deletePartialThrough(meta.index());
             LOG.info("snapshot saved index={} term={} bytes={}", meta.index(), meta.term(), saved.length());
             return saved;
+        }
+    }
+
+    /// Reads and checks the newest snapshot, and renames it if it is damaged.
+    ///
+    /// @param afterBytes gets the size of each piece that was read
+    /// @throws DamagedSnapshot when the member needs a new snapshot
+    public void verifyNewest(LongConsumer afterBytes) throws IOException {
+        Snapshot checked = newest().orElse(null);
+        if (checked == null) {
+            return;
+        }
+        try {
+            var _ = Snapshot.open(disk, checked.path(), clusterId, afterBytes);
+        } catch (Snapshot.Damaged | NoSuchFileException e) {
+            // Otherwise it may have been replaced or pruned meanwhile.
+            if (newest().filter(checked::equals).isPresent()) {
+                putAside(checked);
+                throw new DamagedSnapshot(
+                        checked.path(),
+                        e instanceof NoSuchFileException ? "is missing" : String.valueOf(e.getMessage()),
+                        e);
+            }
         }
     }
 

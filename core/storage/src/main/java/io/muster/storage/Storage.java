@@ -79,6 +79,7 @@ public final class Storage implements AutoCloseable {
     /// @throws UnusableDataDir when a file is damaged or cannot be read, naming it
     public static Storage open(MemberFiles files, Disk disk, SegmentSizes sizes, Retention retention) {
         try {
+            DataReplacement.finish(files, disk, sizes);
             // A killed process may have renamed a snapshot without making the new name durable.
             disk.forceDirectory(files.snap());
             SnapshotDirectory snapshots = SnapshotDirectory.open(files, disk);
@@ -162,6 +163,10 @@ public final class Storage implements AutoCloseable {
             log.flush();
         }
         files.setLacking(lacking);
+    }
+
+    public DamageFiles damage() {
+        return files.damage();
     }
 
     public Recovered recovered() {

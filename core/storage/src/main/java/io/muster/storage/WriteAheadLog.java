@@ -3,10 +3,12 @@ package io.muster.storage;
 import io.muster.storage.Disk.OpenFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +52,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private int position;
     private long lastIndex;
     private long highestIndex;
-    private LogRecord.Vote vote;
+    private volatile LogRecord.Vote vote;
     private volatile boolean full;
     private volatile LogEnd durableEnd = LogEnd.UNKNOWN;
     private ByteBuffer batch = ByteBuffer.allocateDirect(USUAL_BATCH);
@@ -58,7 +60,8 @@ public final class WriteAheadLog implements AutoCloseable {
     /// A full segment.
     ///
     /// @param highestIndex the highest index in it and in earlier segments
-    record ClosedSegment(Path path, long highestIndex) {}
+    /// @param end the position after its last record; 0 if no start has read it
+    record ClosedSegment(Path path, long highestIndex, int end) {}
 
     WriteAheadLog(MemberFiles files, Disk disk, SegmentSizes sizes, LogReader.Contents contents) throws IOException {
         this.directory = files.wal();
@@ -214,6 +217,36 @@ public final class WriteAheadLog implements AutoCloseable {
         return entries.bytesFrom(index);
     }
 
+    /// Reads and checks the durable records that a start would need. May be called from any thread.
+    ///
+    /// @param snapshotIndex the last entry of the newest snapshot
+    /// @param afterBytes gets the size of each piece that was read
+    /// @throws DamagedData naming the file and the offset
+    public void verify(long snapshotIndex, LongConsumer afterBytes) throws IOException {
+        for (ClosedSegment segment : neededAfter(snapshotIndex)) {
+            try {
+                SegmentCheck.run(disk, segment.path(), segment.end(), afterBytes);
+            } catch (NoSuchFileException e) {
+                // It may have been pruned meanwhile.
+                if (neededAfter(snapshotIndex).stream()
+                        .anyMatch(kept -> kept.path().equals(segment.path()))) {
+                    throw DamagedData.ofLog("log file " + segment.path() + " is missing", "it");
+                }
+            }
+        }
+    }
+
+    private List<ClosedSegment> neededAfter(long index) {
+        List<ClosedSegment> needed;
+        synchronized (closed) {
+            needed = new ArrayList<>(closed);
+        }
+        needed.removeIf(segment -> segment.highestIndex() <= index);
+        LogEnd end = durableEnd;
+        needed.add(new ClosedSegment(segmentPath(end.sequence()), Long.MAX_VALUE, end.offset()));
+        return needed;
+    }
+
     /// Removes segments without an entry above `index`, beyond the number to keep.
     public void pruneThrough(long index, Retention retention) throws IOException {
         entries.forgetThrough(index);
@@ -243,7 +276,7 @@ public final class WriteAheadLog implements AutoCloseable {
 
     private void roll(int atLeast) throws IOException {
         file.close();
-        justClosed = new ClosedSegment(path, highestIndex);
+        justClosed = new ClosedSegment(path, highestIndex, position);
         sequence++;
         path = segmentPath(sequence);
         file = next.take(path, nextSize(atLeast));

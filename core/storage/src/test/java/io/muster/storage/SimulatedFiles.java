@@ -13,6 +13,8 @@ public final class SimulatedFiles implements MemberFiles {
     private @Nullable MemberIdentity identity;
     private @Nullable String condemned;
     private @Nullable History history;
+    private @Nullable DamageMark mark;
+    private Runnable settingAside = () -> {};
     private boolean lacking;
     private LogEnd logEnd = LogEnd.UNKNOWN;
 
@@ -73,6 +75,45 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public void saveHistory(History saved) {
         history = saved;
+    }
+
+    /// Sets what happens when the member's data is set aside.
+    public void whenSetAside(Runnable task) {
+        settingAside = task;
+    }
+
+    /// Whether damage is recorded.
+    public boolean isMarked() {
+        return mark != null;
+    }
+
+    @Override
+    public DamageFiles damage() {
+        return new DamageFiles() {
+            @Override
+            public Optional<DamageMark> mark() {
+                return Optional.ofNullable(mark);
+            }
+
+            @Override
+            public void save(DamageMark saved) {
+                mark = saved;
+            }
+
+            @Override
+            public void clearMark() {
+                mark = null;
+            }
+
+            @Override
+            public void deleteOld() {}
+
+            @Override
+            public void setAside() {
+                logEnd = LogEnd.UNKNOWN;
+                settingAside.run();
+            }
+        };
     }
 
     @Override

@@ -94,12 +94,14 @@ class StorageTest {
         try (Storage storage = open()) {
             append(storage, 1, 2);
             storage.log().flush();
-            append(storage, 3, 3);
+            storage.log().append(new LogRecord.Entry(3, 1, "x".repeat(600).getBytes(StandardCharsets.UTF_8)));
             storage.log().flush();
         }
         Files.delete(root.resolve("member/wal-end"));
-        // the last batch reached the disk in part only
-        overwrite(segments().getLast(), endOf(segments().getLast()) - 16, (byte) 0x55);
+        // The last sector of the last batch has not reached the disk.
+        for (int offset = 512; offset < 1024; offset++) {
+            overwrite(segments().getLast(), offset, (byte) 0);
+        }
         try (Storage storage = open()) {
             assertEquals(List.of("e1", "e2"), texts(storage));
             append(storage, 3, 4);
