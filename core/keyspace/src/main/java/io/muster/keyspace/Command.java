@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -30,6 +31,8 @@ public sealed interface Command
                 Command.BumpIndex,
                 Command.SetVersions,
                 Command.SetHistory,
+                Command.BeginRepair,
+                Command.EndRepair,
                 Command.V3 {
     /// The cluster version that a member must support to apply this command.
     default int clusterVersion() {
@@ -175,6 +178,23 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return 2;
+        }
+    }
+
+    /// Grants a damaged member its repair, unless another one holds a grant. This command takes no index and creates
+    /// no event.
+    record BeginRepair(RepairGrant grant) implements Command {
+        @Override
+        public int clusterVersion() {
+            return RepairGrant.CLUSTER_VERSION;
+        }
+    }
+
+    /// Returns a grant, if it is still the present one. This command takes no index and creates no event.
+    record EndRepair(RepairGrant grant) implements Command {
+        @Override
+        public int clusterVersion() {
+            return RepairGrant.CLUSTER_VERSION;
         }
     }
 }

@@ -13,7 +13,9 @@ import org.pcollections.TreePMap;
 /// @param supported the highest version that each member supports, by member ID, as of the last report
 /// @param historyId distinguishes this history from others with the same cluster ID; 0 until it is set
 /// @param restoredIndex the index at which the store continued after the last restore or forced start; 0 without one
-public record ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex) {
+/// @param repair the grant of the member that is being repaired
+public record ClusterRecord(
+        int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex, RepairGrant repair) {
     /// The `restoredIndex` of a restored store that has not applied an entry yet.
     public static final long RESTORE_PENDING = -1;
 
@@ -25,6 +27,11 @@ public record ClusterRecord(int version, PSortedMap<Long, Integer> supported, lo
 
     public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);
 
+    /// A record without a repair.
+    public ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex) {
+        this(version, supported, historyId, restoredIndex, RepairGrant.NONE);
+    }
+
     /// Sorts by member ID, so that equal maps have equal encodings.
     public static PSortedMap<Long, Integer> byId(Map<Long, Integer> versions) {
         return TreePMap.from(Long::compareUnsigned, versions);
@@ -33,15 +40,19 @@ public record ClusterRecord(int version, PSortedMap<Long, Integer> supported, lo
     /// Records what all members support, and raises the version to the minimum.
     public ClusterRecord withSupported(Map<Long, Integer> versions) {
         int minimum = versions.values().stream().min(Integer::compare).orElse(version);
-        return new ClusterRecord(Math.max(version, minimum), byId(versions), historyId, restoredIndex);
+        return new ClusterRecord(Math.max(version, minimum), byId(versions), historyId, restoredIndex, repair);
+    }
+
+    public ClusterRecord withRepair(RepairGrant grant) {
+        return new ClusterRecord(version, supported, historyId, restoredIndex, grant);
     }
 
     public ClusterRecord withHistory(long id) {
-        return new ClusterRecord(version, supported, id, restoredIndex);
+        return new ClusterRecord(version, supported, id, restoredIndex, repair);
     }
 
     public ClusterRecord restoredAt(long index) {
-        return new ClusterRecord(version, supported, historyId, index);
+        return new ClusterRecord(version, supported, historyId, index, repair);
     }
 
     /// Whether the next entry bumps the index.

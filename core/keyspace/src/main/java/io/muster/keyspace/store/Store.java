@@ -20,6 +20,7 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.membership.RepairGrant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -210,6 +211,10 @@ public final class Store {
             case Command.BumpIndex _ -> bumpIndex();
             case Command.SetVersions set ->
                 settle(omitsStartedMember(set) ? cluster : cluster.withSupported(set.supported()));
+            case Command.BeginRepair(RepairGrant grant) ->
+                settle(cluster.repair().blocks(grant.member(), s.members) ? cluster : cluster.withRepair(grant));
+            case Command.EndRepair(RepairGrant grant) ->
+                settle(cluster.repair().equals(grant) ? cluster.withRepair(RepairGrant.NONE) : cluster);
             case Command.SetHistory set ->
                 settle(set.replace() || cluster.historyId() == 0 ? cluster.withHistory(set.id()) : cluster);
         };

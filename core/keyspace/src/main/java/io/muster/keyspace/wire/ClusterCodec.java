@@ -1,6 +1,7 @@
 package io.muster.keyspace.wire;
 
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.RepairGrant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,6 +17,14 @@ final class ClusterCodec {
 
     static ClusterRecord read(ByteReader in) {
         return new ClusterRecord(version(in), ClusterRecord.byId(readVersions(in)), in.number(), in.signed());
+    }
+
+    static void writeGrant(ByteWriter out, RepairGrant grant) {
+        out.number(grant.member()).number(grant.number());
+    }
+
+    static RepairGrant readGrant(ByteReader in) {
+        return new RepairGrant(in.number(), in.number());
     }
 
     static void writeVersions(ByteWriter out, Map<Long, Integer> versions) {

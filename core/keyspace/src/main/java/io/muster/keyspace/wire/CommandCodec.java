@@ -29,6 +29,8 @@ final class CommandCodec {
     private static final int BUMP_INDEX = 17;
     private static final int V3 = 18;
     private static final int ADOPT_WITH_LEARNERS = 19;
+    private static final int BEGIN_REPAIR = 20;
+    private static final int END_REPAIR = 21;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -78,6 +80,8 @@ final class CommandCodec {
             case Command.V3 c -> out.octet(V3).bytes(c.encoded());
             case Command.BumpIndex _ -> out.octet(BUMP_INDEX);
             case Command.SetVersions c -> ClusterCodec.writeVersions(out.octet(SET_VERSIONS), c.supported());
+            case Command.BeginRepair c -> ClusterCodec.writeGrant(out.octet(BEGIN_REPAIR), c.grant());
+            case Command.EndRepair c -> ClusterCodec.writeGrant(out.octet(END_REPAIR), c.grant());
             case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
         }
     }
@@ -110,6 +114,8 @@ final class CommandCodec {
             case V3 -> new Command.V3(in.bytes());
             case BUMP_INDEX -> new Command.BumpIndex();
             case SET_VERSIONS -> new Command.SetVersions(ClusterCodec.readVersions(in));
+            case BEGIN_REPAIR -> new Command.BeginRepair(ClusterCodec.readGrant(in));
+            case END_REPAIR -> new Command.EndRepair(ClusterCodec.readGrant(in));
             case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());
             default -> throw in.malformed("has a command of unknown kind " + kind);
         };

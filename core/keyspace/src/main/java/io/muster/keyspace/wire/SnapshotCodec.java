@@ -4,6 +4,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
@@ -30,6 +31,9 @@ public final class SnapshotCodec {
 
     /// The format of a cluster that has learners. Their IDs come last.
     private static final int WITH_LEARNERS = 5;
+
+    /// The format of a cluster that is repairing a member. The grant follows the learners.
+    private static final int WITH_REPAIR = 6;
 
     private static final int PIECE = 1 << 16;
 
@@ -59,10 +63,12 @@ public final class SnapshotCodec {
 
     private static void write(ByteWriter out, StoreImage image) {
         List<Long> learners = image.members().learners();
+        RepairGrant repair = image.cluster().repair();
+        int format = !repair.equals(RepairGrant.NONE) ? WITH_REPAIR : learners.isEmpty() ? WITH_CLUSTER : WITH_LEARNERS;
         if (image.cluster().equals(ClusterRecord.INITIAL) && learners.isEmpty()) {
             out.octet(VERSION);
         } else {
-            ClusterCodec.write(out.octet(learners.isEmpty() ? WITH_CLUSTER : WITH_LEARNERS), image.cluster());
+            ClusterCodec.write(out.octet(format), image.cluster());
         }
         out.number(image.index()).instant(image.logTime());
         TreeCodec.write(out, image.root());
@@ -70,13 +76,16 @@ public final class SnapshotCodec {
         out.list(image.history(), EventCodec::writeSlot);
         AccessCodec.write(out, image.access());
         out.list(List.copyOf(image.members().removed()), ByteWriter::number);
-        if (!learners.isEmpty()) {
+        if (format >= WITH_LEARNERS) {
             out.list(learners, ByteWriter::number);
+        }
+        if (format >= WITH_REPAIR) {
+            ClusterCodec.writeGrant(out, repair);
         }
     }
 
     static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, WITH_LEARNERS);
+        int version = in.version(WITHOUT_ACCESS, WITH_REPAIR);
         ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
@@ -90,6 +99,9 @@ public final class SnapshotCodec {
             present = present.stream()
                     .map(member -> member.withLearner(learners.contains(member.id())))
                     .toList();
+        }
+        if (version >= WITH_REPAIR) {
+            cluster = cluster.withRepair(ClusterCodec.readGrant(in));
         }
         var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();

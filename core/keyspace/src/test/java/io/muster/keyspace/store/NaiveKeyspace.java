@@ -125,8 +125,11 @@ final class NaiveKeyspace {
                 yield outcome;
             }
             case Command.BumpIndex _ -> throw new UnsupportedOperationException("the model has no restores");
-            case Command.SetVersions _, Command.SetHistory _, Command.V3 _ ->
-                new Event(Action.GET, alone(Key.ROOT, time), null, index);
+            case Command.SetVersions _,
+                    Command.BeginRepair _,
+                    Command.EndRepair _,
+                    Command.SetHistory _,
+                    Command.V3 _ -> new Event(Action.GET, alone(Key.ROOT, time), null, index);
             case Command.Adopt c -> {
                 members = c.members();
                 access = c.access();

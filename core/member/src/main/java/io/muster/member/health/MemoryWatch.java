@@ -296,6 +296,8 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
                     Command.AsOf _,
                     Command.BumpIndex _,
                     Command.SetVersions _,
+                    Command.BeginRepair _,
+                    Command.EndRepair _,
                     Command.SetHistory _,
                     Command.V3 _,
                     Command.Adopt _ -> false;

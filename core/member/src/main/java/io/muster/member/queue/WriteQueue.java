@@ -332,6 +332,8 @@ public final class WriteQueue {
                     Command.SetClock _,
                     Command.BumpIndex _,
                     Command.SetVersions _,
+                    Command.BeginRepair _,
+                    Command.EndRepair _,
                     Command.SetHistory _ -> 0;
             case Command.PublishMember _, Command.ChangeAccess _, Command.ChangeMembers _, Command.Adopt _ -> 256;
             case Command.V3 c -> c.encoded().length;
