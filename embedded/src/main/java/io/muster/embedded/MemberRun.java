@@ -7,6 +7,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.Machine;
 import io.muster.member.MemberStores;
 import io.muster.mvcc.api.Result;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,8 @@ import java.util.regex.Pattern;
 /// A member from one start to its stop.
 final class MemberRun {
     private static final long READ_TIMEOUT_MILLIS = 500;
+    // The caller may be waiting to start the members that would grant the repair.
+    private static final Duration REPAIR_LIMIT = Duration.ofSeconds(15);
     private static final Pattern PEER_FLAG_ADVICE = Pattern.compile("; stop what uses .*--listen-peer-urls.*");
 
     private final String name;
@@ -96,7 +99,7 @@ final class MemberRun {
 
     private static KeyspaceServer open(ServerConfig config, Machine machine) throws StartFailure, InterruptedException {
         try {
-            RunningServer started = RunningServer.start(config, machine);
+            RunningServer started = RunningServer.start(config, machine, REPAIR_LIMIT);
             if (started instanceof KeyspaceServer member) {
                 return member;
             }

@@ -65,6 +65,10 @@ public final class FrameKind {
     /// connected to the member to remove.
     public static final byte ROLL_CALL_PRESENT = 31;
 
+    /// A damaged member's request for its repair, or the leader's consent. Contains 1 byte, which is 1 for a consent,
+    /// the history ID and a number. Needs cluster version 4.
+    public static final byte REPAIR = 26;
+
     private FrameKind() {}
 
     /// Whether frames of this kind may overtake all others. They are small, and their order does not matter.

@@ -327,6 +327,11 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
+    public void renewSnapshot() {
+        thread.submit(transfer::renewSnapshot);
+    }
+
+    @Override
     public void retrySnapshot() {
         thread.submit(transfer::retrySnapshot);
     }

@@ -126,6 +126,9 @@ public interface RaftEngine extends AutoCloseable {
     /// Soon drops as much of the log as possible, because memory is short.
     void relieveMemory();
 
+    /// Saves a snapshot soon, because the newest one was damaged.
+    void renewSnapshot();
+
     /// Retries to save a snapshot for which there was no space.
     void retrySnapshot();
 

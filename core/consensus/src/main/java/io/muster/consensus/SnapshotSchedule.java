@@ -87,7 +87,7 @@ final class SnapshotSchedule {
         }
     }
 
-    /// Saves a state that [#hasShrunk], unless one is being saved.
+    /// Saves a state that [#hasShrunk] or has lost its snapshot, unless one is being saved.
     void shrink() {
         if (canRenew() && !saver.isSaving()) {
             save(node.lastApplied(), replica.localSnapshot(node.lastApplied()));

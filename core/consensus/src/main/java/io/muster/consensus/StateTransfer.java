@@ -137,6 +137,13 @@ final class StateTransfer implements AutoCloseable {
         trimmer.relieve();
     }
 
+    void renewSnapshot() {
+        // An installation brings a snapshot of its own.
+        if (!receiver.isInstalling()) {
+            schedule.shrink();
+        }
+    }
+
     void retrySnapshot() {
         saver.retry();
     }

@@ -66,7 +66,10 @@ final class HistoryGate implements FrameReceiver {
         HistoryClaim other = claim;
         HistoryClaim self = own.claim();
         byte kind = frame.get(frame.position());
-        if (other == null) {
+        if (kind == FrameKind.REPAIR) {
+            // It names its history itself.
+            frames.onFrame(from, frame);
+        } else if (other == null) {
             fromEarlierBuild(from, frame);
         } else if (kind == FrameKind.MESSAGE && !(self.holds() && other.holds())) {
             // This member's history may change while the message waits, so the engine's thread decides.

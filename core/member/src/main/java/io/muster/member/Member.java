@@ -23,7 +23,12 @@ import io.muster.member.health.Divergence;
 import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
+import io.muster.member.repair.DamageWatch;
+import io.muster.member.repair.RepairNeed;
+import io.muster.member.repair.RepairWait;
+import io.muster.member.v3.V3Damage;
 import io.muster.member.v3.V3Log;
+import io.muster.storage.MemberFiles;
 import io.muster.storage.SnapshotContent;
 import io.muster.storage.Storage;
 import io.muster.storage.UnusableDataDir;
@@ -51,15 +56,55 @@ public final class Member implements MemberView, AutoCloseable {
     /// @throws UnusableDataDir when the data directory belongs to another member, is in use, or is damaged
     /// @throws ListenFailure when the member cannot listen on a peer address
     public static Member start(MemberSettings settings, Machine machine, MeterRegistry meters) {
+        return start(settings, machine, meters, false);
+    }
+
+    /// Starts a member whose owner repairs it. If this throws [DamagedData], or once [#needsRepair] has completed and
+    /// the member is closed, the owner calls [#awaitRepair] and then starts it again.
+    public static Member startRepairable(MemberSettings settings, Machine machine, MeterRegistry meters) {
+        return start(settings, machine, meters, true);
+    }
+
+    /// Asks the other members to grant the repair of a member that is not running.
+    ///
+    /// @throws UnusableDataDir when they cannot, with the finding and the remedy
+    /// @throws ListenFailure when the member cannot listen on a peer address
+    public static RepairWait awaitRepair(MemberSettings settings, Machine machine, RepairNeed need) {
+        MemberFiles files = MemberStorage.openFiles(settings, machine);
+        RaftSettings raft = settings.raft();
+        try {
+            return new RepairWait(
+                    new RepairWait.Setup(
+                            files,
+                            machine.disk(),
+                            settings.data(),
+                            settings.peerPort(),
+                            machine.network(),
+                            raft.maxClusterVersion(),
+                            raft.election(),
+                            machine.scheduler()),
+                    need);
+        } catch (RuntimeException e) {
+            MemberStorage.closeAfter(e, files);
+            throw e;
+        }
+    }
+
+    private static Member start(MemberSettings settings, Machine machine, MeterRegistry meters, boolean repairs) {
         Storage storage = MemberStorage.open(settings, machine, meters);
         try {
-            MemberParts parts = new MemberParts(settings, storage, machine, meters);
+            MemberParts parts = new MemberParts(settings, storage, new DamageWatch(storage, repairs), machine, meters);
             parts.start(settings.peerPort(), machine, meters);
             return new Member(parts);
         } catch (RuntimeException e) {
             MemberStorage.closeAfter(e, storage);
-            throw e;
+            throw V3Damage.behind(e).map(RuntimeException.class::cast).orElse(e);
         }
+    }
+
+    /// Completes, on one of the member's threads, when it must be closed for a repair.
+    public CompletableFuture<RepairNeed> needsRepair() {
+        return parts.damage.need();
     }
 
     @Override
@@ -217,8 +262,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public long history() {
-        HistoryClaim claim = parts.history.claim();
-        return claim.holds() ? claim.history().id() : 0;
+        return parts.history.heldId();
     }
 
     /// Whether it started without data and does not count for a quorum yet.

@@ -4,6 +4,7 @@ import io.muster.consensus.FrameKind;
 import io.muster.consensus.RaftEngine;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
+import io.muster.member.repair.RepairFrame;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -16,7 +17,8 @@ record MemberFrames(
         DiskSpaceWatch space,
         MemoryWatch memory,
         LearnerSync learners,
-        RollCall rollCall) {
+        RollCall rollCall,
+        RepairTasks repairs) {
     /// @throws IllegalArgumentException when the frame is malformed
     void receive(long from, ByteBuffer frame) {
         try {
@@ -34,6 +36,7 @@ record MemberFrames(
                 case FrameKind.LEARNER_SYNC_IS -> learners.answered(frame.getLong(), frame.get() == 1);
                 case FrameKind.ROLL_CALL -> rollCall.asked(from, frame.getLong(), frame.getLong());
                 case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
+                case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
                 default -> keyspace.receive(from, kind, frame);
             }
         } catch (BufferUnderflowException e) {

@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// A member's links to the other members. They open after the engine exists; frames sent earlier are lost.
@@ -22,6 +23,7 @@ final class MemberLinks implements Outbox {
     private volatile @Nullable PeerLinks links;
     private volatile Set<Long> excluded = Set.of();
     private volatile boolean muted;
+    private volatile LongPredicate waiting = _ -> false;
 
     MemberLinks(IntSupplier clusterVersion) {
         this.clusterVersion = clusterVersion;
@@ -42,6 +44,11 @@ final class MemberLinks implements Outbox {
     /// Treats exactly these members as disconnected, because they belong to other histories.
     void exclude(Set<Long> members) {
         excluded = members;
+    }
+
+    /// Treats the members that only wait for their repair as disconnected. Frames still reach them.
+    void discount(LongPredicate waitingMembers) {
+        waiting = waitingMembers;
     }
 
     /// Drops all further frames, so that this member counts for no quorum.
@@ -83,7 +90,7 @@ final class MemberLinks implements Outbox {
     @Override
     public boolean isConnected(long to) {
         PeerLinks open = links;
-        return open != null && open.isConnected(to) && isAdmitted(to);
+        return open != null && open.isConnected(to) && isAdmitted(to) && !waiting.test(to);
     }
 
     @Override

@@ -22,6 +22,8 @@ import io.muster.member.peer.PeerFigures;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.peer.PeerSettings;
 import io.muster.member.peer.Vitals;
+import io.muster.member.repair.DamageWatch;
+import io.muster.member.repair.RepairContext;
 import io.muster.member.v3.V3Log;
 import io.muster.storage.Storage;
 import java.time.Duration;
@@ -60,15 +62,18 @@ final class MemberParts {
     private final VersionGuard versionGuard;
     final OwnHistory history;
     private final HistoryWatch histories;
+    final DamageWatch damage;
+    final RepairTasks repairs;
     volatile @Nullable Supplier<Vitals> vitals;
 
     /// Connects the parts. Nothing runs or listens before [#start].
-    MemberParts(MemberSettings settings, Storage storage, Machine machine, MeterRegistry meters) {
+    MemberParts(MemberSettings settings, Storage storage, DamageWatch damage, Machine machine, MeterRegistry meters) {
         this.scheduler = machine.scheduler();
         this.appends = new AppendMeter(scheduler::nanoTime);
         this.membership = settings.membership();
         this.settings = settings.raft();
         this.storage = storage;
+        this.damage = damage;
         long forced = ForcedGroup.lastIndex(storage);
         this.store = new Store(this.settings.watchHistory());
         this.links = new MemberLinks(this::clusterVersion);
@@ -81,7 +86,8 @@ final class MemberParts {
         this.state = new ReplicatedState(self, store, clock, keyspace);
         EngineSettings engineSettings =
                 new EngineSettings(this.settings.heartbeat(), election, this.settings.snapshotCount(), machine.sizes());
-        this.engine = new MicroRaftEngine(engineSettings, storage, links, appends, state, scheduler, machine.halt());
+        this.engine = new MicroRaftEngine(
+                engineSettings, storage, links, appends, state, scheduler, damage.guard(machine.halt()));
         this.clients = new ClientKeyspace(keyspace, store::access, () -> !engine.counts());
         this.space = new DiskSpaceWatch(
                 self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
@@ -107,6 +113,7 @@ final class MemberParts {
                 this::raiseForV3,
                 () -> clock.now().plusMillis(state.v3Mark().clockMillis()),
                 new DigestLog(),
+                damage::found,
                 new CompletableFuture<>(),
                 meters));
         this.versionGuard = new VersionGuard(this.settings.maxClusterVersion(), store, storage, engine);
@@ -149,6 +156,14 @@ final class MemberParts {
         this.versions = new VersionRaiser(self, engine, links, members.known, store, keyspace);
         versionGuard.bindTo(meters);
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
+        this.repairs = new RepairTasks(
+                new RepairContext(
+                        self, engine, store, links, keyspace::propose, history::heldId, damage, election, scheduler),
+                storage,
+                v3,
+                this.settings.checks().scanPause(),
+                meters);
+        links.discount(repairs.grants::isWaiting);
         this.figures = new PeerFigures(settings.peerPort().calling());
     }
 
@@ -167,8 +182,14 @@ final class MemberParts {
                             engine,
                             store,
                             new MemberFrames(
-                                            engine, keyspace, checks, space, memory, members.learners, members.rollCall)
-                                    ::receive),
+                                    engine,
+                                    keyspace,
+                                    checks,
+                                    space,
+                                    memory,
+                                    members.learners,
+                                    members.rollCall,
+                                    repairs)::receive),
                     meters);
         } catch (RuntimeException e) {
             v3.close();
@@ -188,6 +209,7 @@ final class MemberParts {
         engine.repeat(this::tick, TICK);
         space.start();
         memory.start();
+        repairs.start();
         checks.start(election.multipliedBy(3));
     }
 
@@ -208,7 +230,10 @@ final class MemberParts {
         Failure refusal = space.refusal();
         refusal = refusal == null ? v3.obstacle() : refusal;
         return new DiskReport(
-                engine.slowDisk(), storage.freeSpace().bytes(), refusal == null ? memory.refusal() : refusal);
+                engine.slowDisk(),
+                storage.freeSpace().bytes(),
+                refusal == null ? memory.refusal() : refusal,
+                damage.finding());
     }
 
     /// See [Member#close].
@@ -219,6 +244,7 @@ final class MemberParts {
         space.close();
         memory.close();
         checks.close();
+        repairs.close();
         // First, so that the engine does not wait for a copy of the v3 store.
         v3.close();
         engine.close();
@@ -278,5 +304,6 @@ final class MemberParts {
         members.tick();
         checks.tick();
         engine.handOverIfSlow(member -> !space.isShort(member));
+        repairs.tick();
     }
 }

@@ -43,12 +43,15 @@ final class MemberStorage {
         return open(settings, machine, disk);
     }
 
-    private static Storage open(MemberSettings settings, Machine machine, Disk disk) {
+    static MemberFiles openFiles(MemberSettings settings, Machine machine) {
         Membership membership = settings.membership();
         MemberIdentity wanted = new MemberIdentity(
                 membership.clusterId(), membership.self().id(), membership.members(), membership.founders());
-        MemberFiles files =
-                machine.files().open(settings.data().dataDir(), settings.data().walDir(), wanted);
+        return machine.files().open(settings.data().dataDir(), settings.data().walDir(), wanted);
+    }
+
+    private static Storage open(MemberSettings settings, Machine machine, Disk disk) {
+        MemberFiles files = openFiles(settings, machine);
         try {
             VersionGuard.check(
                     files.identity(), settings.raft(), settings.data().dataDir());

@@ -97,6 +97,12 @@ final class OwnHistory {
         return claim;
     }
 
+    /// The ID of the history that this member's log belongs to; 0 without one. May be called from any thread.
+    long heldId() {
+        HistoryClaim current = claim;
+        return current.holds() ? current.history().id() : 0;
+    }
+
     Greeting greeting() {
         return greeting;
     }

@@ -13,6 +13,7 @@ import io.muster.keyspace.Failure;
 import io.muster.keyspace.V3Outcome;
 import io.muster.keyspace.access.Access;
 import io.muster.member.queue.RaftFailures;
+import io.muster.member.v3.V3Damage;
 import io.muster.member.v3.V3Failures;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
@@ -94,6 +95,11 @@ final class ReplicatedV3 implements V3Log {
     @Override
     public @Nullable Result<RangeResponse> cachedRange(RangeRequest request, Identity identity) {
         return applier.data().cachedRange(request, identity);
+    }
+
+    @Override
+    public void damaged(DamagedStoreException damage) {
+        setup.damaged().accept(V3Damage.of(damage));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.muster.keyspace.wire.V3Mark;
 import io.muster.member.health.DigestLog;
 import io.muster.member.v3.V3Entry;
 import io.muster.member.v3.V3Log;
+import io.muster.storage.DamagedData;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
 import io.muster.storage.Storage;
@@ -22,6 +23,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ final class V3Replica {
     /// @param raise tries to raise the cluster version, on the engine's thread
     /// @param now the time by the v3 store's clock
     /// @param digests gets those of the v3 store
+    /// @param damaged records damage that a read has found
     /// @param inUse see [MemberStores#v3InUse]
     record Setup(
             Machine machine,
@@ -56,6 +60,7 @@ final class V3Replica {
             Runnable raise,
             Supplier<Instant> now,
             DigestLog digests,
+            Consumer<DamagedData> damaged,
             CompletableFuture<Void> inUse,
             MeterRegistry meters) {}
 
@@ -170,6 +175,17 @@ final class V3Replica {
         V3Applier used = applier;
         if (used != null) {
             used.installed();
+        }
+    }
+
+    /// Reads and checks the files of the store, if there is one. May be called from any thread.
+    ///
+    /// @param afterBytes gets the size of each piece that was read
+    /// @throws DamagedData naming the file
+    void verify(LongConsumer afterBytes) {
+        V3Applier used = applier;
+        if (used != null) {
+            used.data().verify(afterBytes);
         }
     }
 

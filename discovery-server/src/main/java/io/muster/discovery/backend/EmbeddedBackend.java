@@ -22,6 +22,9 @@ import io.muster.member.cluster.Membership;
 import io.muster.member.health.CheckSettings;
 import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.PeerPort;
+import io.muster.member.repair.RepairNeed;
+import io.muster.member.repair.RepairWait;
+import io.muster.storage.DamagedData;
 import io.muster.storage.DataSettings;
 import io.muster.storage.Retention;
 import io.muster.storage.UnusableDataDir;
@@ -103,7 +106,8 @@ final class EmbeddedBackend implements Backend {
     /// majority runs; this method does not wait for that.
     ///
     /// @throws StartFailure when the directory, an address or a file for TLS cannot be used
-    static EmbeddedBackend replicated(BackendConfig.Replicated replicated, MeterRegistry meters) throws StartFailure {
+    static EmbeddedBackend replicated(BackendConfig.Replicated replicated, MeterRegistry meters)
+            throws StartFailure, InterruptedException {
         Member member = start(
                 replicated.dataDir(),
                 replicated.cluster().clusterId(),
@@ -128,9 +132,9 @@ final class EmbeddedBackend implements Backend {
             PeerPort port,
             int maxClusterVersion,
             MeterRegistry meters)
-            throws StartFailure {
+            throws StartFailure, InterruptedException {
         try {
-            return Member.start(
+            return startOrRepair(
                     new MemberSettings(
                             new Membership(
                                     clusterId,
@@ -155,6 +159,22 @@ final class EmbeddedBackend implements Backend {
             throw new StartFailure(e.getMessage() + (founders.size() > 1 ? ". " + ADVICE : ""), e);
         } catch (ListenFailure e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    // Its state is in memory, so damage in its files matters only at a start.
+    private static Member startOrRepair(MemberSettings settings, Machine machine, MeterRegistry meters)
+            throws InterruptedException {
+        try {
+            return Member.start(settings, machine, meters);
+        } catch (DamagedData e) {
+            if (settings.membership().members().size() == 1) {
+                throw e;
+            }
+            try (RepairWait wait = Member.awaitRepair(settings, machine, new RepairNeed(e.finding(), false))) {
+                wait.await(START_LIMIT);
+            }
+            return Member.start(settings, machine, meters);
         }
     }
 

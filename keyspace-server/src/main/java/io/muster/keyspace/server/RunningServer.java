@@ -14,6 +14,7 @@ import io.muster.offline.etcd.V04Takeover;
 import io.muster.storage.DataDir;
 import io.muster.storage.UnusableDataDir;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,11 +41,14 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     /// @throws StartFailure with a line for the user; nothing stays open
     /// @throws InterruptedException when interrupted while waiting; nothing stays open
     static RunningServer start(ServerConfig given) throws StartFailure, InterruptedException {
-        return start(given, Machine.REAL);
+        return start(given, Machine.REAL, MemberLaunch.UNLIMITED);
     }
 
     /// The same, with the machine that a member runs on.
-    static RunningServer start(ServerConfig given, Machine machine) throws StartFailure, InterruptedException {
+    ///
+    /// @param repairLimit how long a member with damaged data waits for the others to grant its repair
+    static RunningServer start(ServerConfig given, Machine machine, Duration repairLimit)
+            throws StartFailure, InterruptedException {
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         given.logging().levels().apply();
         StartLog.greet(given, log);
@@ -70,7 +74,8 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             ClientSockets.checkPeers(config.addresses().listenPeers());
             return switch (ClusterStart.find(config, tls.toPeers())) {
                 case StartRole.Member member ->
-                    KeyspaceServer.start(config, member.membership(), tls, sockets, written, machine);
+                    KeyspaceServer.start(
+                            new MemberLaunch(config, member.membership(), tls, written, machine, repairLimit), sockets);
                 case StartRole.Proxy _ -> {
                     log.info("discovery cluster full, falling back to proxy");
                     yield ProxyServer.start(config, tls, sockets);

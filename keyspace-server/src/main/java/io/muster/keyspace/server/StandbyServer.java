@@ -126,7 +126,8 @@ public final class StandbyServer implements RunningServer {
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
         try {
             ClientSockets.checkPeers(config.addresses().listenPeers());
-            current = KeyspaceServer.start(config, membership, tls, sockets, null, Machine.REAL);
+            current = KeyspaceServer.start(
+                    new MemberLaunch(config, membership, tls, null, Machine.REAL, MemberLaunch.UNLIMITED), sockets);
             return current;
         } catch (StartFailure | RuntimeException e) {
             sockets.close();

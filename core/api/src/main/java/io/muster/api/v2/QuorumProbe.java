@@ -36,6 +36,10 @@ record QuorumProbe(MemberStores member) {
         if (divergence.inDoubt()) {
             return divergence.trouble();
         }
+        String damage = member.disk().damage();
+        if (!damage.isEmpty()) {
+            return damage;
+        }
         return alarms().contains("CORRUPT") ? "alarm activated: CORRUPT" : "";
     }
 

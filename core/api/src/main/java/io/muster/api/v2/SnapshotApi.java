@@ -92,7 +92,7 @@ final class SnapshotApi {
                     .close();
         }
         if (member.v3InUse().isDone()) {
-            DamagedStoreException.behind(cause).ifPresent(member.v3()::halt);
+            DamagedStoreException.behind(cause).ifPresent(member.v3()::damaged);
         }
         if (!(cause instanceof NotAgreed) || context.res().isCommitted()) {
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);

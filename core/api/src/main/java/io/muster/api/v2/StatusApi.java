@@ -52,9 +52,9 @@ final class StatusApi {
     private void answerHealth(Context context, boolean agreed) {
         String hang = quorum.hang();
         Divergence divergence = member.divergence();
+        boolean corrupt = divergence.inDoubt() || !member.disk().damage().isEmpty();
         List<String> excluded = context.queryParams("exclude");
-        String alarm = Stream.concat(
-                        divergence.inDoubt() ? Stream.of("CORRUPT") : Stream.empty(), quorum.alarms().stream())
+        String alarm = Stream.concat(corrupt ? Stream.of("CORRUPT") : Stream.empty(), quorum.alarms().stream())
                 .filter(name -> !excluded.contains(name))
                 .findFirst()
                 .orElse("");

@@ -14,10 +14,19 @@ import org.jspecify.annotations.Nullable;
 ///     otherwise zero
 /// @param freeBytes free space for the log and the snapshots
 /// @param refusal the response to writes while disk space or memory is short; null when writes are accepted
+/// @param damage the damaged file and what is wrong with it; empty when none is known
 public record DiskReport(
-        Duration slow, long freeBytes, @Nullable Failure refusal) {
+        Duration slow, long freeBytes, @Nullable Failure refusal, String damage) {
+    /// The report of a disk without damage.
+    public DiskReport(Duration slow, long freeBytes, @Nullable Failure refusal) {
+        this(slow, freeBytes, refusal, "");
+    }
+
     /// What is wrong, in a line; empty when nothing is.
     public String trouble() {
+        if (!damage.isEmpty()) {
+            return damage;
+        }
         if (refusal != null) {
             return refusal.cause();
         }
@@ -28,7 +37,7 @@ public record DiskReport(
     ///
     /// @param index the Raft index that it applied last
     public MemberFigures figures(long index, @Nullable Vitals vitals) {
-        String remedy = refusal == null && !slow.isZero()
+        String remedy = refusal == null && damage.isEmpty() && !slow.isZero()
                 ? "; stop what else uses it, or move the log to a faster one with --wal-dir"
                 : "";
         return new MemberFigures(
@@ -37,6 +46,7 @@ public record DiskReport(
                 (long) ProcessMeters.residentBytes(),
                 freeBytes,
                 trouble() + remedy,
-                vitals);
+                vitals,
+                !damage.isEmpty());
     }
 }

@@ -10,10 +10,18 @@ import org.jspecify.annotations.Nullable;
 /// @param freeBytes the space left for the log and the snapshots
 /// @param trouble what is wrong with it, and the remedy; empty when nothing is
 /// @param vitals null from an earlier release, and while the member starts
+/// @param damaged whether the trouble is a damaged file
 public record MemberFigures(
         String version,
         long index,
         long memoryBytes,
         long freeBytes,
         String trouble,
-        @Nullable Vitals vitals) {}
+        @Nullable Vitals vitals,
+        boolean damaged) {
+    /// The figures of a member without damage.
+    public MemberFigures(
+            String version, long index, long memoryBytes, long freeBytes, String trouble, @Nullable Vitals vitals) {
+        this(version, index, memoryBytes, freeBytes, trouble, vitals, false);
+    }
+}

@@ -15,9 +15,12 @@ import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.BackendDirectory;
 import io.muster.mvcc.backend.BackendDump;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.disk.RocksDirectory;
+import io.muster.storage.DamagedData;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
 import io.muster.storage.UnusableDataDir;
@@ -29,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,6 +193,19 @@ public final class V3Data implements AutoCloseable {
     public static boolean enablesAuth(V3Entry entry) {
         return entry.commands().stream()
                 .anyMatch(command -> parse(command).getAuth().hasEnable());
+    }
+
+    /// See [Backend#verify]. A store that is replaced or closed meanwhile needs no check.
+    ///
+    /// @throws DamagedData naming the file
+    public void verify(LongConsumer afterBytes) {
+        try {
+            backend().verify(afterBytes);
+        } catch (DamagedStoreException e) {
+            throw V3Damage.of(e);
+        } catch (BackendClosedException e) {
+            LOG.debug("the v3 store was closed during its check");
+        }
     }
 
     /// See [Backend#idle].

@@ -69,7 +69,10 @@ public interface V3Log {
         return null;
     }
 
-    /// Stops the member, after a read has found its store damaged. Clients then turn to other members.
+    /// Records that a read has found the store damaged. The member keeps serving until it can be repaired.
+    void damaged(DamagedStoreException damage);
+
+    /// Stops the member, because it cannot work correctly without the damaged part of its store.
     void halt(DamagedStoreException damage);
 
     void subscribe(Listener listener);

@@ -39,6 +39,11 @@ public record V3Context(
     /// The identity of the member's own commands.
     public static final Identity MEMBER = Identity.newBuilder().setRoot(true).build();
 
+    /// The error of a read that has met a damaged file. Clients retry it on another member.
+    public static final V3Error DAMAGED = new V3Error(
+            V3Error.Code.UNAVAILABLE,
+            "etcdserver: this member's data is damaged; use another member, and run etcdctl doctor");
+
     /// The error of a read whose store was closed under it.
     public static final V3Error STORE_CLOSED =
             new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
@@ -132,8 +137,8 @@ public record V3Context(
             V3Error denied = check(identity, Requires.USER);
             return denied == null ? query.apply(view) : denied.result();
         } catch (DamagedStoreException e) {
-            log.halt(e);
-            return V3Error.STOPPED.result();
+            log.damaged(e);
+            return DAMAGED.result();
         } catch (BackendClosedException e) {
             return STORE_CLOSED.result();
         }

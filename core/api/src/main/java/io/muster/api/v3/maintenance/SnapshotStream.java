@@ -124,8 +124,8 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
         } catch (CancellationException e) {
             responses.fail(STALLED);
         } catch (DamagedStoreException e) {
-            context.log().halt(e);
-            responses.fail(V3Error.STOPPED);
+            context.log().damaged(e);
+            responses.fail(V3Context.DAMAGED);
         } catch (BackendClosedException e) {
             responses.fail(V3Context.STORE_CLOSED);
         } catch (RuntimeException e) {

@@ -156,7 +156,7 @@ public final class V3MaintenanceService implements V3Service {
             errors.add(member + "alarm:" + alarm.getAlarm() + " ");
         }
         DiskReport disk = context.member().disk();
-        if (disk.refusal() != null) {
+        if (disk.refusal() != null || !disk.damage().isEmpty()) {
             errors.add(disk.trouble());
         }
         String divergence = context.member().divergence().trouble();

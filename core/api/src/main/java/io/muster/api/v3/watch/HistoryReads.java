@@ -79,7 +79,7 @@ final class HistoryReads {
             try (MvccView view = context.log().view()) {
                 return read(view, watch, from, fromChange);
             } catch (DamagedStoreException e) {
-                context.log().halt(e);
+                context.log().damaged(e);
                 return () -> watch.session.fail(UNREADABLE);
             } catch (RuntimeException e) {
                 if (attempt == ATTEMPTS) {

@@ -75,6 +75,11 @@ public final class ManualLog implements V3Log {
     }
 
     @Override
+    public void damaged(DamagedStoreException damage) {
+        throw damage;
+    }
+
+    @Override
     public void halt(DamagedStoreException damage) {
         throw damage;
     }

@@ -1,0 +1,65 @@
+package io.muster.member;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.host.process.ProcessMeters;
+import io.muster.member.repair.FileScan;
+import io.muster.member.repair.RepairContext;
+import io.muster.member.repair.RepairFrame;
+import io.muster.member.repair.RepairGrants;
+import io.muster.member.repair.RepairRequests;
+import io.muster.storage.Storage;
+import java.time.Duration;
+
+/// A running member's tasks for damaged files: its own checks and requests, and its responses to other members.
+final class RepairTasks {
+    final RepairGrants grants;
+
+    private final RepairContext context;
+    private final RepairRequests requests;
+    private final FileScan scan;
+
+    /// @param scanPause the least pause between two checks of the files
+    RepairTasks(RepairContext context, Storage storage, V3Replica v3, Duration scanPause, MeterRegistry meters) {
+        this.context = context;
+        this.grants = new RepairGrants(context);
+        this.requests = new RepairRequests(context, grants);
+        this.scan = new FileScan(
+                new FileScan.Setup(
+                        storage,
+                        v3::verify,
+                        context.damage(),
+                        context.engine()::renewSnapshot,
+                        scanPause,
+                        context.scheduler()),
+                context.engine()::halt);
+        ProcessMeters.gauge(
+                "muster_data_damaged",
+                "1 while this member runs with a damaged file.",
+                () -> context.damage().finding().isEmpty() ? 0 : 1,
+                meters);
+    }
+
+    void start() {
+        scan.start();
+    }
+
+    /// For the engine's thread.
+    void tick() {
+        requests.tick();
+    }
+
+    /// May be called from any thread.
+    void received(long from, RepairFrame frame) {
+        context.engine().execute(() -> {
+            if (frame.consent()) {
+                requests.answered(frame);
+            } else {
+                grants.asked(from, frame);
+            }
+        });
+    }
+
+    void close() {
+        scan.close();
+    }
+}

@@ -1,0 +1,102 @@
+package io.muster.member.repair;
+
+import io.muster.consensus.RaftEngine;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.membership.RepairGrant;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Handles the requests of damaged members. Every member notes them, and the leader responds. For the engine's thread,
+/// unless stated otherwise.
+public final class RepairGrants {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairGrants.class);
+
+    // A request counts for this many pauses between requests.
+    private static final int PAUSES_VALID = 4;
+
+    private record Request(long nanos, boolean stopped) {}
+
+    private final RepairContext member;
+    private final Map<Long, Request> requests = new ConcurrentHashMap<>();
+
+    private volatile boolean proposing;
+    // The running member that was last told to stop. A second one could take the quorum with it.
+    private long invited;
+    private long invitedNanos;
+
+    public RepairGrants(RepairContext member) {
+        this.member = member;
+    }
+
+    public void asked(long from, RepairFrame request) {
+        if (request.history() != member.history().getAsLong() || !member.hasRepairs()) {
+            return;
+        }
+        boolean stopped = request.number() != RepairFrame.RUNNING;
+        requests.put(from, new Request(member.scheduler().nanoTime(), stopped));
+        // A damaged leader could not send a sound copy.
+        if (!member.leads()
+                || !member.damage().finding().isEmpty()
+                || member.store().cluster().repair().blocks(from, member.store().members())) {
+            return;
+        }
+        if (stopped) {
+            grant(new RepairGrant(from, request.number()), request);
+        } else if (!isOtherInvited(from) && hasQuorumWithout(from)) {
+            invited = from;
+            invitedNanos = member.scheduler().nanoTime();
+            var _ = member.links().send(from, request.withConsent().encode());
+        }
+    }
+
+    /// Whether a member has recently reported damage. May be called from any thread.
+    public boolean isDamaged(long id) {
+        Request request = requests.get(id);
+        return request != null
+                && member.scheduler().nanoTime() - request.nanos()
+                        < PAUSES_VALID
+                                * RepairContext.requestPause(member.election()).toNanos();
+    }
+
+    /// Whether a member has links, but only waits for its repair. May be called from any thread.
+    public boolean isWaiting(long id) {
+        Request request = requests.get(id);
+        return request != null && request.stopped() && isDamaged(id);
+    }
+
+    private void grant(RepairGrant grant, RepairFrame request) {
+        if (member.store().cluster().repair().equals(grant)) {
+            requests.remove(grant.member());
+            invited = invited == grant.member() ? 0 : invited;
+            if (member.links().send(grant.member(), request.withConsent().encode())) {
+                LOG.warn("member {} is damaged, and may repair itself", Long.toHexString(grant.member()));
+            }
+        } else if (!proposing) {
+            proposing = true;
+            var _ = member.propose().apply(new Command.BeginRepair(grant)).whenComplete((_, _) -> proposing = false);
+        }
+    }
+
+    private boolean isOtherInvited(long id) {
+        return invited != 0
+                && invited != id
+                && member.scheduler().nanoTime() - invitedNanos
+                        < RepairContext.patience(member.election()).toNanos();
+    }
+
+    private boolean hasQuorumWithout(long absent) {
+        RaftEngine engine = member.engine();
+        Set<Long> voters = engine.group().voters();
+        long others = voters.stream()
+                .filter(id -> id == member.self()
+                        || (id != absent
+                                && member.links().isConnected(id)
+                                && engine.hasCaughtUp(id)
+                                && !engine.isSilent(id, member.election())))
+                .count();
+        return others > voters.size() / 2;
+    }
+}

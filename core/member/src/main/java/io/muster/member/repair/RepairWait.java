@@ -1,0 +1,174 @@
+package io.muster.member.repair;
+
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.muster.common.os.Reason;
+import io.muster.consensus.FrameKind;
+import io.muster.host.loop.EventLoop;
+import io.muster.host.loop.Scheduler;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
+import io.muster.member.peer.PeerLinks;
+import io.muster.member.peer.PeerNetwork;
+import io.muster.member.peer.PeerPort;
+import io.muster.member.peer.PeerSettings;
+import io.muster.storage.DataReplacement;
+import io.muster.storage.DataSettings;
+import io.muster.storage.Disk;
+import io.muster.storage.History;
+import io.muster.storage.MemberFiles;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.UnusableDataDir;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// A stopped member that waits for the grant of its repair. It holds its data directory and its peer links, and takes
+/// no part in Raft. After [#done] and [#close], start the member again.
+public final class RepairWait implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairWait.class);
+
+    private static final long REMINDER_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final Setup setup;
+    private final RepairNeed need;
+    private final MemberIdentity identity;
+    private final RepairFrame request;
+    private final long begunNanos;
+    private final EventLoop loop;
+    private final CompletableFuture<Void> done = new CompletableFuture<>();
+    private final Set<Long> peers = new LinkedHashSet<>();
+    private final PeerLinks links;
+
+    private long reminders;
+
+    /// What the wait needs of its member.
+    ///
+    /// @param files open; the wait closes them
+    /// @param supportedVersion the highest cluster version that the member supports
+    public record Setup(
+            MemberFiles files,
+            Disk disk,
+            DataSettings data,
+            PeerPort port,
+            PeerNetwork network,
+            int supportedVersion,
+            Duration election,
+            Scheduler scheduler) {}
+
+    /// Begins to ask the other members.
+    ///
+    /// @throws UnusableDataDir when no other member can grant the repair
+    public RepairWait(Setup setup, RepairNeed need) {
+        this.setup = setup;
+        this.need = need;
+        this.identity = setup.files.addresses().applyTo(setup.files.identity());
+        long history = setup.files.history().map(History::id).orElse(0L);
+        if (identity.members().size() == 1) {
+            throw new UnusableDataDir(need.finding() + "; " + RepairAdvice.withoutPeers(setup.data));
+        }
+        if (history == 0 || identity.clusterVersion() < RepairGrant.CLUSTER_VERSION) {
+            throw new UnusableDataDir(need.finding() + "; " + RepairAdvice.withoutGrant(setup.data));
+        }
+        this.request = new RepairFrame(false, history, setup.scheduler.random() | 1);
+        this.begunNanos = setup.scheduler.nanoTime();
+        this.loop = setup.scheduler.newLoop("repair", done::completeExceptionally);
+        identity.members().stream()
+                .map(MemberInfo::id)
+                .filter(id -> id != identity.memberId())
+                .forEach(peers::add);
+        PeerPort port = new PeerPort(setup.port.listen(), setup.port.calling(), null, setup.port.clientTimeout());
+        WaitingView view = new WaitingView(identity, setup.supportedVersion, need.finding(), this::removed);
+        this.links = setup.network.connect(
+                new PeerSettings(identity.clusterId(), identity.memberId(), port, view, setup.election),
+                this::received,
+                new CompositeMeterRegistry());
+        LOG.error("{}; asking the other members to grant its repair", need.finding());
+        loop.repeat(this::ask, RepairContext.requestPause(setup.election));
+        loop.start();
+    }
+
+    /// Completes when the member may start: to fetch a fresh copy, or on its old files if they are usable and no grant
+    /// has come. Fails with [UnusableDataDir] when it never may.
+    public CompletableFuture<Void> done() {
+        return done;
+    }
+
+    /// Waits for [#done].
+    ///
+    /// @throws UnusableDataDir when it fails, or does not complete within the limit
+    public void await(Duration limit) throws InterruptedException {
+        try {
+            done.get(limit.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof UnusableDataDir refusal ? refusal : new IllegalStateException(e.getCause());
+        } catch (TimeoutException e) {
+            throw new UnusableDataDir(
+                    need.finding() + ", and no quorum has granted its repair within " + limit.toSeconds()
+                            + " s; start the other members first, or " + RepairAdvice.withoutPeers(setup.data),
+                    e);
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.stop();
+        links.close();
+        setup.files.close();
+    }
+
+    private void ask() {
+        if (done.isDone()) {
+            return;
+        }
+        long waited = setup.scheduler.nanoTime() - begunNanos;
+        if (need.usable() && waited > RepairContext.patience(setup.election).toNanos()) {
+            LOG.warn("no quorum has granted the repair; this member continues with its damaged files");
+            done.complete(null);
+            return;
+        }
+        if (waited / REMINDER_NANOS > reminders) {
+            reminders = waited / REMINDER_NANOS;
+            LOG.error("{}; {}", need.finding(), RepairAdvice.WHILE_RUNNING);
+        }
+        for (long peer : peers) {
+            if (links.versionOf(peer) >= RepairGrant.CLUSTER_VERSION) {
+                var _ = links.send(peer, request.encode());
+            }
+        }
+    }
+
+    // The leader may be a member that was added while this one was away.
+    private void received(long from, ByteBuffer frame) {
+        boolean granted =
+                frame.get() == FrameKind.REPAIR && RepairFrame.decode(frame).equals(request.withConsent());
+        loop.execute(() -> {
+            peers.add(from);
+            if (granted && !done.isDone()) {
+                replaceData(from);
+            }
+        });
+    }
+
+    private void replaceData(long leader) {
+        try {
+            DataReplacement.begin(setup.files, setup.disk, need.finding());
+            LOG.warn("member {} has granted the repair; fetching a fresh copy of the data", Long.toHexString(leader));
+            done.complete(null);
+        } catch (IOException e) {
+            done.completeExceptionally(new UnusableDataDir("cannot begin the repair: " + Reason.of(e), e));
+        }
+    }
+
+    private void removed() {
+        done.completeExceptionally(new UnusableDataDir("the member has been permanently removed from the cluster, and "
+                + need.finding() + "; to rejoin, start it with --join and an empty data directory"));
+    }
+}

@@ -1,0 +1,28 @@
+package io.muster.member.v3;
+
+import io.muster.mvcc.backend.DamagedStoreException;
+import io.muster.storage.DamagedData;
+import java.util.Optional;
+
+/// Translates damage in the v3 store into the terms of the other files.
+public final class V3Damage {
+    private V3Damage() {}
+
+    public static DamagedData of(DamagedStoreException damage) {
+        String message = String.valueOf(damage.getMessage());
+        // The remedy follows the reason in parentheses.
+        int remedy = message.lastIndexOf("); ");
+        int end = remedy < 0 ? message.length() : remedy + 1;
+        return new DamagedData(message.substring(0, end), message.substring(end), damage);
+    }
+
+    /// The damage in any of a member's files that has caused a fault.
+    public static Optional<DamagedData> behind(Throwable fault) {
+        for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+            if (cause instanceof DamagedData damage) {
+                return Optional.of(damage);
+            }
+        }
+        return DamagedStoreException.behind(fault).map(V3Damage::of);
+    }
+}

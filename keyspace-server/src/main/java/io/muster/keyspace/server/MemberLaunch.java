@@ -1,0 +1,106 @@
+package io.muster.keyspace.server;
+
+import io.muster.api.Dialect;
+import io.muster.api.v2.V3Roots;
+import io.muster.host.process.OffsetClock;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientSockets;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.v04.MachinePeerApi;
+import io.muster.member.Machine;
+import io.muster.member.Member;
+import io.muster.member.MemberSettings;
+import io.muster.member.WrittenState;
+import io.muster.member.cluster.Membership;
+import io.muster.member.peer.ListenFailure;
+import io.muster.member.peer.PeerPort;
+import io.muster.member.repair.RepairNeed;
+import io.muster.member.repair.RepairWait;
+/// Starts a member whose identity is known, after a repair if its data is damaged.
+///
+/// @param written what this process has written into the data directory, if anything
+/// @param forced whether to start a new cluster from the member's data
+/// @param repairLimit how long to wait for the other members to grant a repair
+import io.muster.storage.DamagedData;
+import io.muster.storage.UnusableDataDir;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+record MemberLaunch(
+        ServerConfig config,
+        Membership membership,
+        ServerTlsSetup tls,
+        @Nullable WrittenState written,
+        boolean forced,
+        Machine machine,
+        Duration repairLimit) {
+    /// A member keeps asking, because only the operator could do anything else.
+    static final Duration UNLIMITED = ChronoUnit.MILLENNIA.getDuration();
+
+    MemberLaunch(
+            ServerConfig config,
+            Membership membership,
+            ServerTlsSetup tls,
+            @Nullable WrittenState written,
+            Machine machine,
+            Duration repairLimit) {
+        this(config, membership, tls, written, config.forceNewCluster(), machine, repairLimit);
+    }
+
+    /// Starts the member.
+    ///
+    /// @param sockets closed together with the member, or before a repair
+    ServingMember start(ClientSockets sockets) throws StartFailure, InterruptedException {
+        try {
+            return ServingMember.start(this, sockets);
+        } catch (DamagedData e) {
+            if (forced && membership.members().size() > 1) {
+                throw new StartFailure(
+                        e.finding() + "; force another member, or run etcdctl recover --salvage on this one", e);
+            }
+            // Clients turn to other members at once if the connection is refused.
+            sockets.close();
+            return repairAndStart(new RepairNeed(e.finding(), false), repairLimit);
+        } catch (UnusableDataDir | ListenFailure e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /// Repairs a member that is not running, and starts it.
+    ServingMember repairAndStart(RepairNeed need, Duration limit) throws StartFailure, InterruptedException {
+        MemberLaunch next = new MemberLaunch(config, membership, tls, null, false, machine, limit);
+        try (RepairWait wait = Member.awaitRepair(next.settings(() -> V3Roots.UNKNOWN), machine, need)) {
+            wait.await(limit);
+        } catch (UnusableDataDir | ListenFailure e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+        ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
+        try {
+            return next.start(sockets);
+        } catch (StartFailure | InterruptedException | RuntimeException e) {
+            sockets.close();
+            throw e;
+        }
+    }
+
+    /// The member's settings.
+    ///
+    /// @param v3Roots v3's root users, for the peer port
+    MemberSettings settings(Supplier<Access> v3Roots) {
+        List<PeerPort.Listen> listen = config.addresses().listenPeers().stream()
+                .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
+                .toList();
+        boolean changeable = config.dialect() == Dialect.V0_4;
+        PeerPort peerPort = new PeerPort(
+                listen,
+                tls.toPeers(),
+                config.clients().v2() ? cluster -> new MachinePeerApi(cluster, changeable, v3Roots) : null,
+                config.clients().limits().patience());
+        return new MemberSettings(
+                membership, config.data(), config.raft(), peerPort, forced, OffsetClock.ofProcess(), written);
+    }
+}

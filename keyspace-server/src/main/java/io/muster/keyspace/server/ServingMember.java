@@ -1,0 +1,151 @@
+package io.muster.keyspace.server;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.api.Dialect;
+import io.muster.api.v2.ClientApi;
+import io.muster.api.v2.MonitoringPort;
+import io.muster.api.v2.V3Roots;
+import io.muster.api.v3.V3Runtime;
+import io.muster.api.v3.call.V3Policy;
+import io.muster.api.v3.port.V3Port;
+import io.muster.common.os.Reason;
+import io.muster.host.process.EtcdMeterNames;
+import io.muster.host.process.OffsetClock;
+import io.muster.host.process.StartFailure;
+import io.muster.http.server.ClientSockets;
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.CertificateMeters;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.v04.MachineHeartbeat;
+import io.muster.keyspace.server.v04.MachineRemoval;
+import io.muster.keyspace.server.v04.MachineStart;
+import io.muster.member.Member;
+import io.muster.member.cluster.Membership;
+import io.muster.storage.DamagedData;
+/// One run of a member with its ports, started in order and closed in reverse. A repair ends it and begins another.
+import io.muster.storage.TakenOverDir;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+record ServingMember(
+        Member member,
+        V3Runtime v3,
+        ClientApi api,
+        Optional<MonitoringPort> monitoring,
+        Optional<MachineHeartbeat> heartbeat)
+        implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyspaceServer.class);
+
+    /// Starts the member and serves its clients.
+    ///
+    /// @param sockets closed together with the member
+    /// @throws DamagedData when the member needs a repair first
+    static ServingMember start(MemberLaunch launch, ClientSockets sockets) throws StartFailure {
+        ServerConfig config = launch.config();
+        Membership membership = launch.membership();
+        ServerTlsSetup tls = launch.tls();
+        PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        meters.config().namingConvention(new EtcdMeterNames());
+        String origin = origin(config);
+        // The peer port opens before the member exists.
+        var v3Roots = new CompletableFuture<Supplier<Access>>();
+        Member member = Member.startRepairable(
+                launch.settings(() -> v3Roots.getNow(() -> V3Roots.UNKNOWN).get()), launch.machine(), meters);
+        v3Roots.complete(new V3Roots(member));
+        ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
+        MachineStart.configure(config.source(), membership, member.keyspace());
+        if (config.dialect() == Dialect.V0_4) {
+            MachineRemoval.begin(member);
+        }
+        if (!membership.founders().contains(member.id())) {
+            member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
+        }
+        V3Policy policy = V3Guard.policy(config, origin, member);
+        V3Runtime v3 =
+                new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
+        member.report(new VitalsSource(config, member, tls, policy));
+        new CertificateMeters(tls::expiries).bindTo(meters);
+        ClientApi api;
+        try {
+            api = ClientApi.start(
+                    sockets.listeners(
+                            config.addresses().listenClients(),
+                            config.addresses().grpcOnly(),
+                            tls.clients()),
+                    member,
+                    origin,
+                    config.clients(),
+                    new V3Port.Source(config.v3(), v3::dispatcher),
+                    () -> config.v3().enabled() && policy.refusal().get().isEmpty(),
+                    OffsetClock.ofProcess(),
+                    meters);
+        } catch (RuntimeException e) {
+            v3.close();
+            member.close();
+            throw e;
+        }
+        LOG.info("serving clients on {}", config.addresses().listenClients());
+        Optional<MonitoringPort> monitoring;
+        try {
+            monitoring = startMonitoring(config.addresses().listenMetrics(), tls, api);
+        } catch (StartFailure | RuntimeException e) {
+            api.close();
+            v3.close();
+            member.close();
+            throw e;
+        }
+        return new ServingMember(
+                member,
+                v3,
+                api,
+                monitoring,
+                MachineHeartbeat.begin(
+                        config.source(), config.name(), config.peerUrls().getFirst()));
+    }
+
+    @Override
+    public void close() {
+        heartbeat.ifPresent(MachineHeartbeat::close);
+        monitoring.ifPresent(MonitoringPort::close);
+        api.close();
+        v3.close();
+        member.close();
+    }
+
+    private static void warnIfNeverReached(Member member) {
+        if (member.status().index() == 0 && member.status().leaderId() == 0) {
+            LOG.warn(
+                    "no leader has reached this new member at {}; check --listen-peer-urls, the firewall and the peer certificates, or run etcdctl doctor",
+                    member.members().stream()
+                            .filter(listed -> listed.id() == member.id())
+                            .flatMap(listed -> listed.peerUrls().stream())
+                            .toList());
+        }
+    }
+
+    private static String origin(ServerConfig config) throws StartFailure {
+        try {
+            return TakenOverDir.source(config.dataDir()).orElse("");
+        } catch (IOException e) {
+            throw new StartFailure("cannot read data directory " + config.dataDir() + ": " + Reason.of(e), e);
+        }
+    }
+
+    private static Optional<MonitoringPort> startMonitoring(List<ServerUrl> urls, ServerTlsSetup tls, ClientApi api)
+            throws StartFailure {
+        if (urls.isEmpty()) {
+            return Optional.empty();
+        }
+        ClientSockets sockets = ClientSockets.bind(urls, "listen-metrics-urls");
+        LOG.info("serving metrics on {}", urls);
+        return Optional.of(MonitoringPort.start(sockets.listeners(urls, tls.metricsAndProxy()), api));
+    }
+}
