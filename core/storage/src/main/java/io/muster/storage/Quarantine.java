@@ -65,7 +65,7 @@ record Quarantine(Path member, Path wal) implements DamageFiles {
                 LOG.warn("deleting the damaged files in {}, because the fresh copy needs their space", folder);
                 Directories.delete(folder);
             } else {
-                LOG.warn("the damaged files are in {}; delete it once the repair is complete", folder);
+                LOG.warn("the damaged files are in {}; delete them when the cause is known", folder);
             }
         }
     }
