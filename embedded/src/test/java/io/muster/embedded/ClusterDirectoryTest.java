@@ -109,7 +109,7 @@ class ClusterDirectoryTest {
 
     private static void recover(Path dataDir) throws IOException {
         try (var recovery = new QuorumRecovery(dataDir, null)) {
-            recovery.force(recovery.inspect(), Instant.now());
+            recovery.force(recovery.inspect(_ -> {}), Instant.now());
         }
     }
 

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The commands `recover` and `readdress`.
 final class RecoveryCommands {
+    private static final String NEXT_STEPS =
+            "Start this member, then start the others with --join and empty data directories.";
+
     private final Arguments line;
     private final Terminal terminal;
     private final Path dataDir;
@@ -54,14 +57,15 @@ final class RecoveryCommands {
     ExitCode recover() throws CommandFailure, InterruptedException {
         TlsFiles tls = peerTls();
         try (var recovery = new QuorumRecovery(dataDir, path(RecoveryVerbs.WAL_DIR))) {
-            terminal.printError("Reading a temporary copy of " + dataDir);
-            QuorumRecovery.Reach reach = recovery.inspect();
-            reach.report().forEach(terminal::printLine);
-            Optional<String> objection = QuorumRecovery.objection(
-                    reach, tls, List.of(line.text(RecoveryVerbs.ASSUME_LOST).split(",", -1)));
-            if (objection.isPresent()) {
-                throw SnapshotCommands.fault("nothing was changed: " + objection.get());
+            terminal.printError("Verifying " + dataDir + ", and reading a temporary copy");
+            QuorumRecovery.Reach reach;
+            try {
+                reach = recovery.inspect(terminal::printError);
+            } catch (QuorumRecovery.DamagedSurvivor damage) {
+                return salvage(recovery, damage, tls);
             }
+            reach.report().forEach(terminal::printLine);
+            requireNoObjection(reach, tls);
             if (!line.isSet(RecoveryVerbs.YES)) {
                 terminal.printLine(
                         "Nothing was changed. Add --yes on one survivor only: within one history, that with the"
@@ -71,13 +75,45 @@ final class RecoveryCommands {
             terminal.printError("Backing up " + dataDir);
             terminal.printLine("The previous data is in " + recovery.backUp(Instant.now()));
             recovery.force(reach, Instant.now());
-            terminal.printLine(
-                    "Recovered. Start this member, then start the others with --join and empty data directories.");
+            terminal.printLine("Recovered. " + NEXT_STEPS);
             return ExitCode.OK;
         } catch (UnusableTls e) {
             throw SnapshotCommands.fault(e.line());
         } catch (IOException | UncheckedIOException | UnusableDataDir e) {
             throw SnapshotCommands.fault(Reason.of(e));
+        }
+    }
+
+    private ExitCode salvage(QuorumRecovery recovery, QuorumRecovery.DamagedSurvivor damage, TlsFiles tls)
+            throws CommandFailure, IOException, InterruptedException, UnusableTls {
+        if (!line.isSet(RecoveryVerbs.SALVAGE)) {
+            throw SnapshotCommands.fault("nothing was changed: " + damage.getMessage()
+                    + ". Recover from another survivor, or restore a backup. If this is the last copy, add --salvage to"
+                    + " keep what can be read and list what is lost");
+        }
+        terminal.printError("Salvaging " + dataDir + " into a temporary copy");
+        QuorumRecovery.Salvaged salvaged = recovery.salvage(damage, terminal::printError);
+        salvaged.reach().report().forEach(terminal::printLine);
+        salvaged.losses().lines().forEach(terminal::printLine);
+        requireNoObjection(salvaged.reach(), tls);
+        boolean hasLoss = salvaged.losses().hasLoss();
+        if (line.isSet(RecoveryVerbs.YES)) {
+            recovery.replaceWithSalvaged(Instant.now())
+                    .forEach(backup -> terminal.printLine("The previous data is in " + backup));
+            terminal.printLine((hasLoss ? "Salvaged, with the losses above. " : "Salvaged. ") + NEXT_STEPS);
+        } else {
+            terminal.printLine("Nothing was changed. If no other survivor or backup has more, add --yes"
+                    + (hasLoss ? " to accept these losses." : "."));
+        }
+        return hasLoss ? ExitCode.DATA_LOST : ExitCode.OK;
+    }
+
+    private void requireNoObjection(QuorumRecovery.Reach reach, TlsFiles tls)
+            throws CommandFailure, InterruptedException, UnusableTls {
+        Optional<String> objection = QuorumRecovery.objection(
+                reach, tls, List.of(line.text(RecoveryVerbs.ASSUME_LOST).split(",", -1)));
+        if (objection.isPresent()) {
+            throw SnapshotCommands.fault("nothing was changed: " + objection.get());
         }
     }
 

@@ -11,6 +11,7 @@ final class RecoveryVerbs {
     static final Flag DATA_DIR = Flag.text("data-dir", "data directory of the stopped member");
     static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory, if the member has one");
     static final Flag YES = Flag.toggle("yes", "back up and change the directory; without it, only report");
+    static final Flag SALVAGE = Flag.toggle("salvage", "if files are damaged, keep what can be read and list what is lost");
     static final Flag PEER_CERT = Flag.text("peer-cert-file", "TLS certificate for asking the other members");
     static final Flag PEER_KEY = Flag.text("peer-key-file", "private key for --peer-cert-file");
     static final Flag PEER_CA = Flag.text("peer-trusted-ca-file", "CA bundle that verifies the other members");
@@ -23,7 +24,7 @@ final class RecoveryVerbs {
             "recover",
             "after quorum loss, turn a stopped survivor into a single-member cluster",
             "",
-            List.of(DATA_DIR, WAL_DIR, YES, PEER_CERT, PEER_KEY, PEER_CA, ASSUME_LOST),
+            List.of(DATA_DIR, WAL_DIR, YES, SALVAGE, PEER_CERT, PEER_KEY, PEER_CA, ASSUME_LOST),
             (line, terminal) -> new Recover(line, terminal));
     static final Verb.Leaf READDRESS = new Verb.Leaf(
             "readdress",

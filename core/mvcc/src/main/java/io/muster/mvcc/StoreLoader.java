@@ -10,6 +10,7 @@ import io.muster.grpc.v3.KeyValue;
 import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.kv.HistoryLoader;
@@ -35,7 +36,8 @@ public final class StoreLoader {
         this.history = new HistoryLoader(tables, compactRevision);
     }
 
-    /// Adds a version. Puts and deletions must come in the order of their revisions.
+    /// Adds a version. Puts and deletions must come in the order of their revisions, or, if nobody will read the
+    /// history, in that order for each key.
     ///
     /// @param sub the position among the changes of its revision
     public void put(int sub, KeyValue version) {
@@ -51,6 +53,12 @@ public final class StoreLoader {
     /// Adds a lease with a new ID.
     public void lease(StoredLease lease) {
         Leases.add(tables, lease);
+        writeAbove(BATCH_BYTES);
+    }
+
+    /// Adds a row as it is.
+    void row(Mutation row) {
+        tables.add(row);
         writeAbove(BATCH_BYTES);
     }
 

@@ -34,9 +34,10 @@ record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms ala
     static StoredState load(TableReader tables) {
         byte[] bytes = tables.get(Table.META, KEY);
         AuthState auth = AuthState.load(tables);
-        if (bytes == null) {
-            return new StoredState(0, Totals.EMPTY, 0, Alarms.NONE, auth);
-        }
+        return bytes == null ? new StoredState(0, Totals.EMPTY, 0, Alarms.NONE, auth) : parse(bytes, auth);
+    }
+
+    static StoredState parse(byte[] bytes, AuthState auth) {
         ByteBuffer row = ByteBuffer.wrap(bytes);
         Lineage lineage =
                 switch (row.getInt()) {

@@ -2,7 +2,9 @@ package io.muster.mvcc;
 
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
+import io.muster.mvcc.backend.TableReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -69,6 +71,19 @@ final class UndoLog {
             write.add(new Mutation(Table.META, key, null));
             tables.write(write);
         }
+    }
+
+    /// The tables as [#rollBack] would leave them, without a write.
+    static TableReader rolledBack(TableReader tables) {
+        List<byte[]> parts = new ArrayList<>();
+        try (Cursor rows = tables.scan(Table.META, key(0), key(Integer.MAX_VALUE))) {
+            while (rows.next()) {
+                parts.add(rows.value());
+            }
+        }
+        Overlay before = new Overlay(tables);
+        parts.reversed().forEach(part -> decode(part).forEach(before::add));
+        return parts.isEmpty() ? tables : before;
     }
 
     private static byte[] key(int part) {

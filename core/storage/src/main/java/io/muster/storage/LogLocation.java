@@ -83,6 +83,12 @@ final class LogLocation {
         }
     }
 
+    /// Whether there is a log where the settings say, or where it was last.
+    static boolean hasLogAnywhere(Path dataDir, @Nullable Path walDir) throws IOException {
+        Path last = saved(MemberDir.find(dataDir, WAL_DIR)).orElse(MemberDir.find(dataDir, "wal"));
+        return DataDir.holdsLog(last) || DataDir.holdsLog(walDir != null ? walDir : MemberDir.find(dataDir, "wal"));
+    }
+
     private static void saveWalDir(Path member, Path walDir) {
         Path file = member.resolve(WAL_DIR);
         // The file names itself, which tells a copy of the data directory from the original.

@@ -98,16 +98,28 @@ public final class StoppedDir implements AutoCloseable {
         Scratch copy = Scratch.in(dataDir);
         try {
             DataDirCopy.make(dataDir, walDir, copy.directory(), true);
-            for (String name : FACTS) {
-                Path file = MemberDir.find(home, name);
-                if (Files.exists(file)) {
-                    Files.copy(file, MemberDir.in(copy.directory()).resolve(name));
-                }
-            }
+            copyFacts(copy.directory());
             return copy;
         } catch (IOException | RuntimeException e) {
             copy.close();
             throw e;
+        }
+    }
+
+    /// Copies the small files that describe the member into another data directory.
+    public void copyFacts(Path to) throws IOException {
+        for (String name : FACTS) {
+            Path file = MemberDir.find(home, name);
+            if (Files.exists(file)) {
+                DataDir.force(Files.copy(file, MemberDir.in(to).resolve(name)));
+            }
+        }
+    }
+
+    /// Forgets the damage that the member has reported, once its files have proved sound.
+    public void clearDamageMark() throws IOException {
+        if (Files.deleteIfExists(MemberDir.in(home).resolve("damaged"))) {
+            DataDir.force(MemberDir.in(home));
         }
     }
 
@@ -132,22 +144,7 @@ public final class StoppedDir implements AutoCloseable {
     /// @return the directories that hold the previous files
     public List<Path> replace(Path made, @Nullable Path walDir, Instant now) throws IOException {
         Path member = MemberDir.in(dataDir);
-        if (!MemberDir.moves(home, walDir).isEmpty()
-                || (walDir != null
-                        && walDir.toAbsolutePath()
-                                .normalize()
-                                .startsWith(member.toAbsolutePath().normalize()))) {
-            throw new UnusableDataDir(dataDir + " has the layout of an earlier release, or --wal-dir is inside "
-                    + member + "; move the directory away, and restore without --replace");
-        }
-        for (Path part : List.of(member, member.resolve("wal"), member.resolve("snap"), member.resolve("v3"))) {
-            if (Files.isSymbolicLink(part)) {
-                throw new UnusableDataDir(
-                        part
-                                + " is a symbolic link, so the new data would be on another disk; move the directory away, and restore without --replace");
-            }
-        }
-        LogLocation.checkReplaceable(dataDir, walDir);
+        requireReplaceable(walDir, "move the directory away, and restore without --replace");
         if (walDir != null) {
             Directories.checkWritable(walDir);
             FilePermissions.makeDirectory(walDir);
@@ -166,11 +163,33 @@ public final class StoppedDir implements AutoCloseable {
             }
             DataDir.force(walDir);
             LogLocation.save(MemberDir.in(made), walDir);
-            Files.delete(MemberDir.in(made).resolve("checksums"));
-            DirectoryChecksums.write(MemberDir.in(made), walDir);
+            if (Files.deleteIfExists(MemberDir.in(made).resolve("checksums"))) {
+                DirectoryChecksums.write(MemberDir.in(made), walDir);
+            }
         }
         new MemberDir.Move(MemberDir.in(made), member).perform();
         return backups;
+    }
+
+    /// Fails where [#replace] would, before any work is done for it.
+    public void requireReplaceable(@Nullable Path walDir, String remedy) throws IOException {
+        Path member = MemberDir.in(dataDir);
+        if (!MemberDir.moves(home, walDir).isEmpty()
+                || (walDir != null
+                        && walDir.toAbsolutePath()
+                                .normalize()
+                                .startsWith(member.toAbsolutePath().normalize()))) {
+            throw new UnusableDataDir(dataDir + " has the layout of an earlier release, or --wal-dir is inside "
+                    + member + "; " + remedy);
+        }
+        for (Path part : List.of(member, member.resolve("wal"), member.resolve("snap"), member.resolve("v3"))) {
+            if (Files.isSymbolicLink(part)) {
+                throw new UnusableDataDir(
+                        part
+                                + " is a symbolic link, so the new data would be on another disk; " + remedy);
+            }
+        }
+        LogLocation.checkReplaceable(dataDir, walDir);
     }
 
     private static Optional<Path> setAside(List<Path> files, Path backup) throws IOException {

@@ -11,6 +11,9 @@ public record ExitCode(int number) {
     public static final ExitCode SERVER_ERROR = new ExitCode(4);
 
     public static final ExitCode CLUSTER_UNHEALTHY = new ExitCode(5);
+    /// A salvage has lost data, or would lose some.
+    public static final ExitCode DATA_LOST = new ExitCode(6);
+
     /// Invalid arguments of a command with `ETCDCTL_API=3`.
     public static final ExitCode BAD_USAGE = new ExitCode(128);
 }

@@ -36,7 +36,13 @@ final class Database implements Backend {
     enum Mode {
         CREATE,
         WRITE,
-        READ
+        READ,
+        /// Reads, and opens although table files or blob files are damaged or missing.
+        SALVAGE;
+
+        boolean writes() {
+            return this == CREATE || this == WRITE;
+        }
     }
 
     private static final long VIEW_POLL_NANOS = 20_000_000;
@@ -63,8 +69,8 @@ final class Database implements Backend {
             families.put(table, family);
             familyIds.put(table, family.getID());
         }
-        this.writing = mode != Mode.READ;
-        this.cancelled = new AtomicBoolean(mode == Mode.READ);
+        this.writing = mode.writes();
+        this.cancelled = new AtomicBoolean(!writing);
         this.guard = new Guard(directory, () -> {
             db.close();
             settings.close();
@@ -72,7 +78,7 @@ final class Database implements Backend {
     }
 
     static Database open(Path directory, Mode mode) {
-        if (mode != Mode.READ) {
+        if (mode.writes()) {
             Failures.requireSpace(directory);
         }
         RocksSettings settings = new RocksSettings(mode);
@@ -86,7 +92,7 @@ final class Database implements Backend {
         List<ColumnFamilyHandle> families = new ArrayList<>();
         Database database;
         try {
-            RocksDB db = mode == Mode.READ
+            RocksDB db = !mode.writes()
                     ? RocksDB.openReadOnly(settings.database, directory.toString(), descriptors, families)
                     : RocksDB.open(settings.database, directory.toString(), descriptors, families);
             database = new Database(directory, db, settings, families, mode);
@@ -95,7 +101,9 @@ final class Database implements Backend {
             throw Failures.of(directory, e);
         }
         try {
-            database.guard.run(() -> BlobFiles.requireComplete(database.db, directory));
+            if (mode != Mode.SALVAGE) {
+                database.guard.run(() -> BlobFiles.requireComplete(database.db, directory));
+            }
             return database;
         } catch (RuntimeException e) {
             database.close();

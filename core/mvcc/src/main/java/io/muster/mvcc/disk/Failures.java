@@ -18,7 +18,6 @@ import org.rocksdb.Status;
 final class Failures {
     private static final long MIN_FREE_BYTES = 1 << 20;
     private static final String NO_SPACE = "No space left";
-    private static final String RESTORE = "replace this member with a new one, or restore a backup";
     private static final String CHECK = "check the disk and the permissions, and that no other process uses it";
 
     private Failures() {}
@@ -118,7 +117,7 @@ final class Failures {
 
     private static DamagedStoreException damaged(Path directory, String reason, Exception cause) {
         return new DamagedStoreException(
-                "the v3 store in " + directory + " is damaged (" + reason + "); " + RESTORE, cause);
+                "the v3 store in " + directory + " is damaged (" + reason + ")" + DamagedStoreException.REMEDY, cause);
     }
 
     private static UncheckedIOException unusable(Path directory, String reason, String remedy, Exception cause) {

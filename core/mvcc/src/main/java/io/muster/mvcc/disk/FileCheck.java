@@ -50,11 +50,7 @@ final class FileCheck implements AutoCloseable {
     }
 
     void blobs(int familyId) throws IOException {
-        // The header has no checksum, but is the same in all files.
-        ByteBuffer header = ByteBuffer.allocate(BLOB_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        header.putInt(BLOB_MAGIC).putInt(1).putInt(familyId).put((byte) 0);
-        header.put(CompressionType.LZ4_COMPRESSION.getValue()).clear();
-        if (!read(BLOB_HEADER_BYTES).equals(header)) {
+        if (!read(BLOB_HEADER_BYTES).equals(blobHeader(familyId))) {
             throw mismatch(0);
         }
         long records = 0;
@@ -110,6 +106,13 @@ final class FileCheck implements AutoCloseable {
     @Override
     public void close() throws IOException {
         in.close();
+    }
+
+    /// It has no checksum, but is the same in all files: magic, version, column family, flags, compression, no TTL.
+    static ByteBuffer blobHeader(int familyId) {
+        ByteBuffer header = ByteBuffer.allocate(BLOB_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        header.putInt(BLOB_MAGIC).putInt(1).putInt(familyId).put((byte) 0);
+        return header.put(CompressionType.LZ4_COMPRESSION.getValue()).clear();
     }
 
     static int checksum(byte[] bytes, int length) {

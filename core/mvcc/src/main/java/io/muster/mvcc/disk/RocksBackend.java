@@ -6,6 +6,7 @@ import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.DiskFullException;
 import io.muster.mvcc.backend.Mutation;
+import io.muster.mvcc.backend.NoRows;
 import io.muster.mvcc.backend.Table;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

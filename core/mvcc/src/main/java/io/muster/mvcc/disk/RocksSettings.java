@@ -55,6 +55,7 @@ final class RocksSettings implements AutoCloseable {
         database = new DBOptions()
                 .setCreateIfMissing(mode == Database.Mode.CREATE)
                 .setCreateMissingColumnFamilies(mode == Database.Mode.CREATE)
+                .setParanoidChecks(mode != Database.Mode.SALVAGE)
                 .setAtomicFlush(true)
                 .setAvoidFlushDuringShutdown(true)
                 .setDbWriteBufferSize(64 * MIB)

@@ -103,6 +103,11 @@ public final class Leases {
         return keys;
     }
 
+    /// Whether a row attaches a key to a lease. These rows come last, and follow from the keys.
+    public static boolean isAttachment(byte[] row) {
+        return row.length > 0 && row[0] == KEYS;
+    }
+
     public static void attach(Overlay tables, long id, ByteString key) {
         tables.put(Table.LEASES, keyRow(id, key), NOTHING);
     }

@@ -1,12 +1,9 @@
-package io.muster.mvcc.disk;
+package io.muster.mvcc.backend;
 
-import io.muster.mvcc.backend.Backend;
-import io.muster.mvcc.backend.Cursor;
-import io.muster.mvcc.backend.Table;
 import org.jspecify.annotations.Nullable;
 
 /// The view, and every cursor, of a backend that was never written.
-enum NoRows implements Backend.View, Cursor {
+public enum NoRows implements Backend.View, Cursor {
     INSTANCE;
 
     @Override
