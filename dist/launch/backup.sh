@@ -22,8 +22,9 @@ flock 9
 
 rm -f "$directory"/muster-[0-9]*T[0-9]*Z.db.part
 new=$directory/muster-$(date -u +%Y%m%dT%H%M%SZ).db
-# The file gets its name only after its checksum and structure are verified.
-ETCDCTL_API=3 "$home/bin/etcdctl" snapshot save "$new"
+# The file gets its name only after its checksum and structure are verified. A member without a quorum
+# may be outdated, and its snapshot must not displace a complete one.
+ETCDCTL_API=3 "$home/bin/etcdctl" snapshot save --require-quorum "$new"
 sync "$directory"
 
 set -- "$directory"/muster-[0-9]*T[0-9]*Z.db

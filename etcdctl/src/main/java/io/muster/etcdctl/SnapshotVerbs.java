@@ -7,6 +7,7 @@ import io.muster.common.flags.Flag;
 import io.muster.etcdctl.v3.CallFailure;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Printer.Format;
+import io.muster.etcdctl.v3.QuorumCheck;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.etcdctl.v3.V3Stream;
@@ -42,6 +43,8 @@ final class SnapshotVerbs {
             Flag.toggle("mark-compacted", "watches from earlier revisions and indexes fail; implied by any increase");
     private static final Flag REPLACE =
             Flag.toggle("replace", "replace a stopped member's data, which is kept in DATA-DIR/backup-TIME");
+    private static final Flag REQUIRE_QUORUM =
+            Flag.toggle("require-quorum", "fail unless the member has a quorum before and after the download");
     private static final Flag MAP_SIZE = Flag.number("initial-memory-map-size", "ignored; accepted for compatibility");
     // A member counts the pages of a large store before it sends the first.
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -54,7 +57,12 @@ final class SnapshotVerbs {
     }
 
     static V3Command save(Terminal terminal) {
-        return V3Command.leaf("save", "save a snapshot of all keys", "<file>", List.of(), run -> save(run, terminal))
+        return V3Command.leaf(
+                        "save",
+                        "save a snapshot of all keys",
+                        "<file>",
+                        List.of(REQUIRE_QUORUM),
+                        run -> save(run, terminal))
                 .printingText();
     }
 
@@ -102,11 +110,56 @@ final class SnapshotVerbs {
             throw Invocation.usage("snapshot must be requested to one selected node, not multiple ["
                     + String.join(" ", endpoints) + "]");
         }
-        return SnapshotCommands.save(target -> download(run, target), file, terminal);
+        return SnapshotCommands.save(target -> download(run, target, terminal), file, terminal);
     }
 
-    private static void download(Invocation run, Supplier<OutputStream> target)
+    private static void download(Invocation run, Supplier<OutputStream> target, Terminal terminal)
             throws CommandFailure, IOException, InterruptedException {
+        try {
+            QuorumCheck before = QuorumCheck.byV3(run);
+            if (run.line().isSet(REQUIRE_QUORUM)) {
+                downloadWithQuorum(run, before, target);
+                return;
+            }
+            boolean streamed = stream(run, target);
+            if (!streamed) {
+                downloadByHttp(run, target);
+            } else if (before instanceof QuorumCheck.Failed(String reason)) {
+                terminal.printError("Warning: the member did not confirm a quorum (" + reason
+                        + "), so the snapshot may lack acknowledged writes");
+            }
+        } catch (CallFailure e) {
+            boolean unavailable = e.code() == Code.UNAVAILABLE || e.code() == Code.DEADLINE_EXCEEDED;
+            throw unavailable
+                    ? new CommandFailure(
+                            e.asFailure().code(), e.asFailure().lines() + "\n" + SnapshotCommands.WITHOUT_QUORUM)
+                    : e.asFailure();
+        }
+    }
+
+    private static void downloadWithQuorum(Invocation run, QuorumCheck before, Supplier<OutputStream> target)
+            throws CommandFailure, CallFailure, IOException, InterruptedException {
+        require(before);
+        // Unlike the stream, the HTTP route itself needs a quorum.
+        if (before instanceof QuorumCheck.Confirmed && stream(run, target)) {
+            QuorumCheck after = QuorumCheck.byV3(run);
+            require(after instanceof QuorumCheck.Unsupported ? QuorumCheck.byV2(run) : after);
+        } else {
+            downloadByHttp(run, target);
+            require(QuorumCheck.byV2(run));
+        }
+    }
+
+    private static void require(QuorumCheck check) throws CommandFailure {
+        if (check instanceof QuorumCheck.Failed(String reason)) {
+            throw SnapshotCommands.fault("no snapshot was saved, because the member did not confirm a quorum: " + reason
+                    + "\nRun etcdctl doctor, or save from another member.");
+        }
+    }
+
+    // Returns false for a proxy, an earlier release, or a member whose v3 API is closed.
+    private static boolean stream(Invocation run, Supplier<OutputStream> target)
+            throws CommandFailure, CallFailure, IOException, InterruptedException {
         V3Options options = run.options();
         Duration patience = options.hasCommandTimeout() ? options.commandTimeout() : PATIENCE;
         try (V3Stream<SnapshotResponse> stream =
@@ -115,17 +168,17 @@ final class SnapshotVerbs {
             for (SnapshotResponse part = stream.next(patience); part != null; part = stream.next(patience)) {
                 part.getBlob().writeTo(file);
             }
+            return true;
         } catch (CallFailure e) {
-            if (!e.lacksV3() && (e.code() == Code.UNAVAILABLE || e.code() == Code.DEADLINE_EXCEEDED)) {
-                throw new CommandFailure(
-                        e.asFailure().code(), e.asFailure().lines() + "\n" + SnapshotCommands.WITHOUT_QUORUM);
+            if (e.lacksV3() || e.code() == Code.FAILED_PRECONDITION) {
+                return false;
             }
-            // A proxy, an earlier release, or a member whose v3 API is closed.
-            if (!e.lacksV3() && e.code() != Code.FAILED_PRECONDITION) {
-                throw e.asFailure();
-            }
-            SnapshotCommands.download(options.cluster(options.endpoints()), "", target);
+            throw e;
         }
+    }
+
+    private static void downloadByHttp(Invocation run, Supplier<OutputStream> target) throws CommandFailure {
+        SnapshotCommands.download(run.options().cluster(run.options().endpoints()), "", target);
     }
 
     private static ExitCode restore(Arguments line, String file, Terminal terminal) throws CommandFailure {

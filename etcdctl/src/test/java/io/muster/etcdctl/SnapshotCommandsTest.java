@@ -86,6 +86,22 @@ class SnapshotCommandsTest {
     }
 
     @Test
+    void quorumLostDuringTheDownloadSavesNothingIfItIsRequired() throws IOException {
+        Path file = root.resolve("keys.db");
+        String endpoint = serve(snapshot, 0);
+        servers.getFirst().createContext("/v2/keys", exchange -> {
+            exchange.sendResponseHeaders(500, -1);
+            exchange.close();
+        });
+
+        CommandLine save = etcdctl("--endpoints=" + endpoint, "snapshot", "save", "--require-quorum", file.toString());
+
+        assertEquals(1, save.exitCode());
+        assertTrue(save.err().contains("did not confirm a quorum"), save.err());
+        assertFalse(Files.exists(file));
+    }
+
+    @Test
     void longWorkOnAFileShowsProgress() throws IOException {
         List<String> lines = new ArrayList<>();
         AtomicLong seconds = new AtomicLong();

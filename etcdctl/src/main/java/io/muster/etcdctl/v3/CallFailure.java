@@ -107,6 +107,10 @@ public final class CallFailure extends Exception {
         return code == Code.UNAVAILABLE || code == Code.DEADLINE_EXCEEDED || code == Code.CANCELLED;
     }
 
+    boolean isOfLogin() {
+        return stage == Stage.LOGIN;
+    }
+
     boolean isUnreachable() {
         return stage == Stage.CONNECT || stage == Stage.HANDSHAKE;
     }
