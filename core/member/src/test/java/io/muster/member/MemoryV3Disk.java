@@ -2,6 +2,7 @@ package io.muster.member;
 
 import io.muster.member.v3.V3Disk;
 import io.muster.mvcc.backend.BackendDirectory;
+import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.mvcc.backend.MemoryDirectory;
 import java.nio.file.Path;
 
@@ -22,6 +23,7 @@ public final class MemoryV3Disk implements V3Disk {
     @Override
     public BackendDirectory open(Path path) {
         opened = true;
+        directory.current().meet(MemoryBackend.Damage.STARTS);
         return directory;
     }
 }

@@ -134,18 +134,40 @@ public final class SimulatedDisk implements Disk {
         stopped = false;
     }
 
-    /// Spoils a byte of a snapshot, or of a log file that is full.
+    /// Flips a bit in any file.
     public synchronized void rot(RandomGenerator random) {
-        Optional<Path> last = names.keySet().stream()
-                .filter(file -> file.toString().endsWith(".log"))
-                .max(Comparator.naturalOrder());
-        List<SimulatedFile> files = names.entrySet().stream()
-                .filter(each -> !each.getKey().equals(last.orElse(null)))
-                .map(Map.Entry::getValue)
-                .toList();
+        List<SimulatedFile> files = List.copyOf(names.values());
         if (!files.isEmpty()) {
             files.get(random.nextInt(files.size())).rot(random);
         }
+    }
+
+    /// Flips a bit in the last batch of the WAL.
+    public synchronized void rotLastBatch(RandomGenerator random) {
+        newestSegment().ifPresent(file -> file.rotLastBatch(random));
+    }
+
+    /// Zeroes a sector of any file, except in the last batch of the WAL, where that looks like a torn write.
+    public synchronized void loseSector(RandomGenerator random) {
+        List<SimulatedFile> files = List.copyOf(names.values());
+        if (!files.isEmpty()) {
+            SimulatedFile file = files.get(random.nextInt(files.size()));
+            file.loseSector(random, newestSegment().filter(file::equals).isPresent());
+        }
+    }
+
+    /// Removes all files, durably.
+    public synchronized void clear() {
+        names.clear();
+        durableNames.clear();
+        unforcedNames.clear();
+    }
+
+    private Optional<SimulatedFile> newestSegment() {
+        return names.keySet().stream()
+                .filter(file -> file.toString().endsWith(".log"))
+                .max(Comparator.naturalOrder())
+                .map(names::get);
     }
 
     /// The file of that name, to spoil it.

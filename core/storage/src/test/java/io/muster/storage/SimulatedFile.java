@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// A file of a [SimulatedDisk]: what the system's cache shows of it, and what the disk has.
 final class SimulatedFile implements OpenFile {
@@ -64,6 +65,36 @@ final class SimulatedFile implements OpenFile {
         if (length > 0) {
             rot(random.nextInt(length), (byte) (1 << random.nextInt(8)));
         }
+    }
+
+    synchronized void rotLastBatch(RandomGenerator random) {
+        RecordCodec.Placed last = lastDurable();
+        if (last != null) {
+            rot(random.nextInt(last.batchStart(), last.end()), (byte) (1 << random.nextInt(8)));
+        }
+    }
+
+    /// Zeroes a sector of what the disk has.
+    ///
+    /// @param beforeLastBatch whether this is a segment whose last batch must stay
+    synchronized void loseSector(RandomGenerator random, boolean beforeLastBatch) {
+        RecordCodec.Placed last = beforeLastBatch ? lastDurable() : null;
+        int length = Math.min(durable.length, shown.length);
+        int sectors = !beforeLastBatch ? Math.ceilDiv(length, SECTOR) : last == null ? 0 : last.batchStart() / SECTOR;
+        if (sectors > 0) {
+            int start = random.nextInt(sectors) * SECTOR;
+            Arrays.fill(shown, start, Math.min(start + SECTOR, length), (byte) 0);
+            Arrays.fill(durable, start, Math.min(start + SECTOR, length), (byte) 0);
+        }
+    }
+
+    private RecordCodec.@Nullable Placed lastDurable() {
+        ByteBuffer bytes = ByteBuffer.wrap(durable, 0, Math.min(durable.length, shown.length));
+        RecordCodec.Placed last = null;
+        for (var next = RecordCodec.read(bytes, 0); next != null; next = RecordCodec.read(bytes, next.end())) {
+            last = next;
+        }
+        return last;
     }
 
     /// Spoils one byte, wherever it is.

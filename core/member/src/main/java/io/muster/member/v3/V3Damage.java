@@ -2,6 +2,7 @@ package io.muster.member.v3;
 
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.storage.DamagedData;
+import io.muster.storage.DamagedSnapshot;
 import java.util.Optional;
 
 /// Translates damage in the v3 store into the terms of the other files.
@@ -21,6 +22,9 @@ public final class V3Damage {
         for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
             if (cause instanceof DamagedData damage) {
                 return Optional.of(damage);
+            }
+            if (cause instanceof DamagedSnapshot damage) {
+                return Optional.of(new DamagedData(String.valueOf(damage.getMessage()), "", damage));
             }
         }
         return DamagedStoreException.behind(fault).map(V3Damage::of);

@@ -6,6 +6,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
@@ -44,6 +45,15 @@ public final class MemoryBackend implements Backend {
     private final AtomicInteger openReaders = new AtomicInteger();
     private volatile boolean closed;
     private boolean full;
+    private volatile Damage damage = Damage.NONE;
+
+    /// What first meets the damage in a store's files. Each includes the earlier ones.
+    public enum Damage {
+        NONE,
+        CHECKS,
+        WRITES,
+        STARTS
+    }
 
     public MemoryBackend() {
         this(new Tables(Map.of(), 0));
@@ -61,7 +71,9 @@ public final class MemoryBackend implements Backend {
     /// As [#crash()], but the first `kept` of the [#unflushedWrites] survive.
     public synchronized MemoryBackend crash(int kept) {
         close();
-        return new MemoryBackend(versions.get(kept));
+        MemoryBackend next = new MemoryBackend(versions.get(kept));
+        next.damage = damage;
+        return next;
     }
 
     /// Closes this backend and returns one with all of its writes.
@@ -83,6 +95,27 @@ public final class MemoryBackend implements Backend {
         return openReaders.get();
     }
 
+    /// Damages the store. It lasts through crashes.
+    public void damage(Damage extent) {
+        damage = extent;
+    }
+
+    public boolean isDamaged() {
+        return damage != Damage.NONE;
+    }
+
+    /// Fails if the damage is of this extent or worse.
+    public void meet(Damage extent) {
+        if (damage.compareTo(extent) >= 0) {
+            throw DamagedStoreException.ofRows("a block fails its checksum", null);
+        }
+    }
+
+    @Override
+    public void verify(LongConsumer afterBytes) {
+        meet(Damage.CHECKS);
+    }
+
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         return latest().of(table).get(key);
@@ -101,6 +134,7 @@ public final class MemoryBackend implements Backend {
     @Override
     public synchronized void write(List<Mutation> mutations) {
         Tables before = latest();
+        meet(Damage.WRITES);
         requireSpace();
         versions.add(before.with(mutations));
     }

@@ -1,9 +1,11 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.consensus.LogProbe;
+import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.member.MemoryV3Disk;
 import io.muster.member.StoredState;
+import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.storage.LogRecord;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
@@ -31,6 +33,8 @@ final class MemberData {
     private MemberRecord record;
     private boolean restoring;
     private boolean spoiled;
+    private boolean hasLostSector;
+    private @Nullable SimulatedHistory repairedIn;
 
     /// @param log that of the running process; null when there is none
     /// @param forcing called before each force
@@ -39,6 +43,7 @@ final class MemberData {
         this.id = id;
         this.record = new MemberRecord(world, id, Origin.EMPTY);
         this.files = new SimulatedFiles(directory());
+        files.whenSetAside(this::setAside);
         this.disk = new SimulatedDisk(new SimulatedDisk.Observer() {
             @Override
             public void written(LogRecord written) {
@@ -94,10 +99,58 @@ final class MemberData {
         restoring = false;
     }
 
-    /// Spoils a byte of what is on the disk.
-    void spoil(RandomGenerator random) {
+    /// Whether damage of this kind can be told from a torn write. A lost sector cannot if no later batch is sound.
+    boolean mayGet(Move.Kind damage) {
+        return damage == Move.Kind.ROT_V3
+                ? v3.exists(directory())
+                : !hasLostSector && !(spoiled && damage == Move.Kind.LOSE_SECTOR);
+    }
+
+    /// Damages what is on the disk.
+    void spoil(Move damage, RandomGenerator random) {
         spoiled = true;
-        disk.rot(random);
+        switch (damage.kind()) {
+            case ROT_END -> disk.rotLastBatch(random);
+            case LOSE_SECTOR -> {
+                hasLostSector = true;
+                disk.loseSector(random);
+            }
+            case ROT_V3 -> v3.directory().current().damage(MemoryBackend.Damage.values()[damage.number(1)]);
+            default -> disk.rot(random);
+        }
+    }
+
+    /// Whether it has damage that its member knows of, or that a check must find.
+    boolean needsRepair() {
+        return files.isMarked() || v3.directory().current().isDamaged();
+    }
+
+    private void setAside() {
+        SimulatedHistory history = record.history();
+        world.tell("member " + id + " sets its files aside");
+        if (!files.isLacking()) {
+            world.found("member " + id + " sets its files aside while it counts toward a quorum");
+        }
+        ClusterMembers members = history.log().image().members();
+        if (history.log().image().cluster().repair().member() != id && !history.isRemoved(id)) {
+            world.found("member " + id + " sets its files aside without a committed grant in " + history);
+        }
+        for (SimulatedMember other : world.members()) {
+            if (other.id() != id
+                    && other.data().files.isLacking()
+                    && other.data().repairedIn == history
+                    && members.member(other.id()).isPresent()
+                    && !history.isRemoved(id)) {
+                world.found("members " + other.id() + " and " + id + " are repaired at once");
+            }
+        }
+        disk.clear();
+        v3.directory().discard();
+        record = new MemberRecord(world, id, Origin.EMPTY);
+        spoiled = false;
+        hasLostSector = false;
+        repairedIn = history;
+        world.histories().diskLost(id);
     }
 
     boolean isSpoiled() {

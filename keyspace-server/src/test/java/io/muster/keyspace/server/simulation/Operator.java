@@ -36,7 +36,8 @@ final class Operator {
                     case REMOVE -> member.isRunning() && mayRemove(member, move.number(1));
                     case SAVE -> member.isRunning() && !files.containsKey(move.number(1));
                     case EMPTY -> !member.isUp() && !member.hasLeft() && keepsQuorumWithout(member);
-                    case ROT -> keepsQuorumWithout(member);
+                    case ROT, ROT_END, LOSE_SECTOR, ROT_V3 ->
+                        keepsQuorumWithout(member) && member.data().mayGet(move.kind());
                     case WIPE -> !member.isUp();
                     case RESTORE ->
                         !member.isUp() && world.founders().contains(member.id()) && files.containsKey(move.number(1));
@@ -55,7 +56,7 @@ final class Operator {
             case REMOVE -> remove(member, move.number(1));
             case SAVE -> world.clients().backUp(member, file -> files.putIfAbsent(move.number(1), file));
             case EMPTY -> member.loseDisk();
-            case ROT -> member.spoilDisk();
+            case ROT, ROT_END, LOSE_SECTOR, ROT_V3 -> member.spoilDisk(move);
             case WIPE -> wipe(member);
             case RESTORE -> restore(member, Objects.requireNonNull(files.get(move.number(1))));
             default -> startAlone(member);

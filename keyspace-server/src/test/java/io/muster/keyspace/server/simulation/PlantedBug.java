@@ -165,8 +165,9 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     Mutation.returns("consensus.CommittedEntries", "compare", 0),
                     Mutation.returns("consensus.EngineStore", "persistAndFlushTerm", 0)));
 
-    static final List<PlantedBug> ALL = Stream.concat(
-                    CORE.stream(), Stream.concat(PlantedV3Bugs.all().stream(), PlantedSlowDiskBugs.all().stream()))
+    static final List<PlantedBug> ALL = Stream.of(
+                    CORE, PlantedV3Bugs.all(), PlantedSlowDiskBugs.all(), PlantedRepairBugs.all())
+            .flatMap(List::stream)
             .toList();
 
     static PlantedBug bug(String name, String text, Mutation... mutations) {

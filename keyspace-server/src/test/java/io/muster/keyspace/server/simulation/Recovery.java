@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.simulation;
 
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.store.Tree;
 import io.muster.member.v3.V3Log;
@@ -47,6 +48,7 @@ final class Recovery {
             members(kept).forEach(this::upgrade);
         }
         await("the cluster version is not raised", () -> isRaisedIfPossible(kept) && agree(kept, members(kept)));
+        await("damage is not repaired", () -> isRepaired(kept) && agree(kept, members(kept)));
         long limit = world.timeline().nanos() + LIFETIME_NANOS_MAX;
         while (hasTemporary(kept.log().image().root())) {
             if (world.timeline().nanos() > limit) {
@@ -196,6 +198,14 @@ final class Recovery {
                         .allMatch(member -> member.history() == history
                                 && member.applied() == history.log().last()
                                 && world.clients().hasToldAll(member));
+    }
+
+    private boolean isRepaired(SimulatedHistory history) {
+        ClusterRecord cluster = history.log().image().cluster();
+        return cluster.version() < RepairGrant.CLUSTER_VERSION
+                || members(history).stream()
+                        .noneMatch(member -> member.data().needsRepair()
+                                || member.id() == cluster.repair().member());
     }
 
     // A member that was added but never started blocks the raise. That happens when the response is lost.

@@ -237,13 +237,7 @@ final class ScheduleGenerator {
                 moves.add(Move.of(at, kind, one, other, random.nextInt(1_500)));
                 moves.add(Move.of(until, Kind.HEAL));
             }
-            case ROT -> {
-                moves.add(Move.of(at, kind, one));
-                if (random.nextBoolean()) {
-                    moves.add(Move.of(until, Kind.KILL, one));
-                    moves.add(Move.of(until + 1, Kind.START, one));
-                }
-            }
+            case ROT -> moves.addAll(DamageMoves.generate(random, members, one, at, until));
             case ADD -> {
                 moves.add(Move.of(at, kind, one));
                 if (random.nextBoolean()) {

@@ -7,6 +7,7 @@ import io.muster.consensus.Promise;
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
 import io.muster.member.Machine;
 import io.muster.member.Member;
 import io.muster.member.MemberProbe;
@@ -17,6 +18,8 @@ import io.muster.member.cluster.Membership;
 import io.muster.member.health.CheckSettings;
 import io.muster.member.health.Heap;
 import io.muster.member.peer.PeerPort;
+import io.muster.member.repair.RepairNeed;
+import io.muster.storage.DamagedData;
 import io.muster.storage.DataSettings;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.Retention;
@@ -143,25 +146,73 @@ final class SimulatedMember {
                 world.network().of(started),
                 line -> halted(started, line));
         try {
-            Member member = Member.start(settings(forced), machine, new CompositeMeterRegistry());
+            Member member = Member.startRepairable(settings(forced), machine, new CompositeMeterRegistry());
             LogProbe log = MemberProbe.logOf(member);
             data.record().begins(log);
             running = new Running(member, log);
             var _ = member.gone().thenRun(() -> world.timeline().after(0, () -> leave(started)));
+            var _ = member.needsRepair()
+                    .thenAccept(need -> world.timeline().after(0, () -> stopForRepair(started, machine, need)));
             check();
         } catch (SimulatedProcess.Ended e) {
             // It was killed before it was ready.
+        } catch (DamagedData e) {
+            awaitRepair(started, machine, new RepairNeed(e.finding(), false));
         } catch (UnusableDataDir e) {
-            end(started);
-            String refusal = "member " + id() + " does not start: " + e.getMessage();
-            boolean tooOld = isTooOld(refusal);
-            if (!data.isSpoiled() && !tooOld) {
-                throw new Violation(refusal);
-            }
-            world.tell(refusal);
-            if (!tooOld) {
-                loseDisk();
-            }
+            refused(started, e);
+        }
+    }
+
+    private void stopForRepair(SimulatedProcess damaged, Machine machine, RepairNeed need) {
+        Running stopping = running;
+        if (process != damaged || stopping == null) {
+            return;
+        }
+        try {
+            stopping.member().close();
+        } catch (SimulatedProcess.Ended e) {
+            return;
+        }
+        if (process == damaged) {
+            running = null;
+            awaitRepair(damaged, machine, need);
+        }
+    }
+
+    private void awaitRepair(SimulatedProcess damaged, Machine machine, RepairNeed need) {
+        world.tell("member " + id() + " waits for its repair: " + need.finding());
+        if (!data.isSpoiled()) {
+            throw new Violation("member " + id() + " takes sound files for damaged: " + need.finding());
+        }
+        try {
+            var _ = Member.awaitRepair(settings(false), machine, need)
+                    .done()
+                    .whenComplete((_, fault) -> world.timeline().after(0, () -> {
+                        if (process == damaged && fault != null) {
+                            leave(damaged);
+                        } else if (process == damaged) {
+                            kill();
+                            start();
+                        }
+                    }));
+        } catch (UnusableDataDir e) {
+            refused(damaged, e);
+        }
+    }
+
+    private void refused(SimulatedProcess started, UnusableDataDir cause) {
+        end(started);
+        String refusal = "member " + id() + " does not start: " + cause.getMessage();
+        boolean tooOld = isTooOld(refusal);
+        // Only a member that has never seen the cluster version of repairs needs the operator.
+        boolean beforeRepairs =
+                data.isSpoiled() && data.files().identity().clusterVersion() < RepairGrant.CLUSTER_VERSION;
+        if (!beforeRepairs && !tooOld) {
+            throw new Violation(refusal);
+        }
+        world.tell(refusal);
+        if (!tooOld) {
+            loseDisk();
         }
     }
 
@@ -271,9 +322,9 @@ final class SimulatedMember {
         forceNanos = nanos;
     }
 
-    /// Spoils a byte of what is on the disk.
-    void spoilDisk() {
-        data.spoil(random);
+    /// Damages what is on the disk.
+    void spoilDisk(Move damage) {
+        data.spoil(damage, random);
     }
 
     /// Lets the disk be well from now on.
@@ -341,7 +392,7 @@ final class SimulatedMember {
             odd = true;
         } else if (isTooOld(line)) {
             world.tell("member " + id() + " halts, because of the cluster version");
-        } else if (diskMayEndIt || data.isSpoiled()) {
+        } else if (diskMayEndIt) {
             world.tell("member " + id() + " halts, because of its disk");
         } else {
             world.found("member " + id() + " halted: " + line);

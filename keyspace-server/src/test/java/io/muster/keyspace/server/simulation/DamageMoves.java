@@ -1,0 +1,40 @@
+package io.muster.keyspace.server.simulation;
+
+import io.muster.keyspace.server.simulation.Move.Kind;
+import io.muster.mvcc.backend.MemoryBackend;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/// Generates damage in a member's files, and the restarts that meet it.
+final class DamageMoves {
+    private static final List<Kind> KINDS = List.of(Kind.ROT, Kind.ROT_END, Kind.LOSE_SECTOR, Kind.ROT_V3);
+
+    private DamageMoves() {}
+
+    /// Damages a member at `at`. It may be restarted at `until`, and other members may be damaged too.
+    static List<Move> generate(RandomGenerator random, int members, int member, long at, long until) {
+        List<Move> moves = new ArrayList<>();
+        add(moves, random, member, at, until);
+        if (members >= 5 && random.nextBoolean()) {
+            add(moves, random, 1 + member % members, at, until);
+        }
+        return moves;
+    }
+
+    private static void add(List<Move> moves, RandomGenerator random, int member, long at, long until) {
+        Kind kind = KINDS.get(random.nextInt(KINDS.size()));
+        // Otherwise a later batch follows at once.
+        if (kind == Kind.ROT_END || random.nextInt(4) == 0) {
+            moves.add(Move.of(at, Kind.KILL, member));
+        }
+        moves.add(
+                kind == Kind.ROT_V3
+                        ? Move.of(at, kind, member, 1 + random.nextInt(MemoryBackend.Damage.values().length - 1))
+                        : Move.of(at, kind, member));
+        if (random.nextBoolean()) {
+            moves.add(Move.of(until, Kind.KILL, member));
+        }
+        moves.add(Move.of(until + 1, Kind.START, member));
+    }
+}
