@@ -81,6 +81,15 @@ public final class FrameKind {
         };
     }
 
+    /// Whether the frame that starts at this index responds to a leader's entries, heartbeat or snapshot.
+    public static boolean isFollowerResponse(ByteBuffer frame, int start) {
+        return frame.get(start) == MESSAGE
+                && switch (frame.get(start + 1)) {
+                    case MessageKind.APPENDED, MessageKind.NOT_APPENDED, MessageKind.SNAPSHOT_WANTED -> true;
+                    default -> false;
+                };
+    }
+
     /// Whether a frame, of which nothing has been read, carries or announces a part of a snapshot.
     public static boolean isSnapshot(ByteBuffer frame) {
         int start = frame.position();

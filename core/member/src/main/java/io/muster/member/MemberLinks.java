@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// A member's links to the other members. They open after the engine exists; frames sent earlier are lost.
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// read and does not join the Raft group.
 final class MemberLinks implements Outbox {
     private final IntSupplier clusterVersion;
+    private final UrgentFrames urgent;
     private volatile @Nullable PeerLinks links;
     private volatile Set<Long> excluded = Set.of();
     private volatile boolean muted;
     private volatile LongPredicate waiting = _ -> false;
 
-    MemberLinks(IntSupplier clusterVersion) {
+    MemberLinks(IntSupplier clusterVersion, LongSupplier nanoTime) {
+        this.urgent = new UrgentFrames(nanoTime);
         this.clusterVersion = clusterVersion;
     }
 
@@ -84,7 +87,10 @@ final class MemberLinks implements Outbox {
     @Override
     public boolean send(long to, ByteBuffer frame) {
         PeerLinks open = links;
-        return open != null && !muted && isAdmitted(to) && open.send(to, frame);
+        return open != null
+                && !muted
+                && isAdmitted(to)
+                && (urgent.isUrgent(to, frame) ? open.sendUrgent(to, frame) : open.send(to, frame));
     }
 
     @Override

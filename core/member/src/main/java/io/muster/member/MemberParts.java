@@ -76,7 +76,7 @@ final class MemberParts {
         this.damage = damage;
         long forced = ForcedGroup.lastIndex(storage);
         this.store = new Store(this.settings.watchHistory());
-        this.links = new MemberLinks(this::clusterVersion);
+        this.links = new MemberLinks(this::clusterVersion, scheduler::nanoTime);
         long self = membership.self().id();
         Duration election = this.settings.election();
         // As in etcd: five seconds for the disk and the network, plus two election timeouts.

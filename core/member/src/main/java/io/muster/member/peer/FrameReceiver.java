@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface FrameReceiver {
     /// Handles a frame. The frames of one member arrive one at a time and in the order they were sent, though
-    /// some may be missing. Urgent ones (`FrameKind.isUrgent`) may arrive earlier, on another thread. Must not
+    /// some may be missing. Those of [PeerLinks#sendUrgent] may arrive earlier, on another thread. Must not
     // block.
     ///
     /// @param from the id of the sender, from its hello

@@ -12,9 +12,11 @@ public interface PeerLinks extends AutoCloseable {
     /// @param also members that are to be removed but are still in the Raft group
     void follow(Set<Long> also);
 
-    /// Sends a frame of `Outbox.newFrame`. Returns false when it was certainly not sent. An urgent frame
-    /// (`FrameKind.isUrgent`) does not wait for others if the member supports that.
+    /// Sends a frame of `Outbox.newFrame`. Returns false when it was certainly not sent.
     boolean send(long to, ByteBuffer frame);
+
+    /// Sends a small frame ahead of those of [#send], or after them if the member does not support that.
+    boolean sendUrgent(long to, ByteBuffer frame);
 
     /// Whether there is a connection to send on.
     boolean isConnected(long to);

@@ -1,7 +1,6 @@
 package io.muster.member.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.muster.consensus.FrameKind;
 import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.membership.ClusterRecord;
 import java.io.IOException;
@@ -74,15 +73,24 @@ public final class SocketLinks implements PeerLinks {
     public boolean send(long to, ByteBuffer frame) {
         OutboundLink link = links.get(to);
         int bytes = frame.remaining();
-        boolean sent = link != null
-                && filter.passes(settings.selfId(), to)
-                && (overtakes(to, link, frame) || link.send(frame));
+        boolean sent = link != null && filter.passes(settings.selfId(), to) && link.send(frame);
         if (sent) {
             traffic.sent(to, bytes);
         } else if (link != null) {
             traffic.failed(to);
         }
         return sent;
+    }
+
+    @Override
+    public boolean sendUrgent(long to, ByteBuffer frame) {
+        int bytes = frame.remaining();
+        // A member that gets no other frames must not take this one for reachable.
+        if (isConnected(to) && filter.passes(settings.selfId(), to) && acceptor.sendBack(to, frame)) {
+            traffic.sent(to, bytes);
+            return true;
+        }
+        return send(to, frame);
     }
 
     @Override
@@ -163,13 +171,6 @@ public final class SocketLinks implements PeerLinks {
         if (links.containsKey(from) && filter.passes(from, settings.selfId())) {
             ofConnection.onFrame(from, frame);
         }
-    }
-
-    // A member that gets no other frames must not take this one for reachable.
-    private boolean overtakes(long to, OutboundLink link, ByteBuffer frame) {
-        return FrameKind.isUrgent(frame.get(frame.position() + 4))
-                && link.isConnected()
-                && acceptor.sendBack(to, frame);
     }
 
     private Consumer<ByteBuffer> newReturnReceiver(long from) {

@@ -61,10 +61,10 @@ class ReturnPathTest {
                 // Ben's invitation may not have arrived yet, and earlier frames wait in the relay.
                 TestCluster.eventually(
                         "the return path",
-                        () -> ann.send(BEN, frame(FrameKind.HEARTBEAT, 0, 0)) && !heardByBen.isEmpty());
+                        () -> ann.sendUrgent(BEN, frame(FrameKind.HEARTBEAT, 0, 0)) && !heardByBen.isEmpty());
                 assertTrue(ann.send(BEN, frame(FrameKind.MESSAGE, -1, 1 << 20)));
                 for (int i = 1; i <= 100; i++) {
-                    assertTrue(ann.send(BEN, frame(FrameKind.HEARTBEAT, i, i)));
+                    assertTrue(ann.sendUrgent(BEN, frame(FrameKind.HEARTBEAT, i, i)));
                 }
                 for (int i = 1; i <= 100; i++) {
                     assertEquals(i, nextOfBen());
@@ -96,7 +96,7 @@ class ReturnPathTest {
             assertEquals(7, heardByAnn.poll(10, TimeUnit.SECONDS));
             TestCluster.eventually("the connection", () -> ann.isConnected(BEN) && ann.versionOf(BEN) == 3);
 
-            assertTrue(ann.send(BEN, frame(FrameKind.READ_INDEX, 8, 0)));
+            assertTrue(ann.sendUrgent(BEN, frame(FrameKind.READ_INDEX, 8, 0)));
 
             ByteBuffer expected = frame(FrameKind.READ_INDEX, 8, 0);
             assertEquals(expected, ByteBuffer.wrap(in.readNBytes(expected.remaining())));

@@ -1,6 +1,5 @@
 package io.muster.member.peer;
 
-import io.muster.consensus.FrameKind;
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.host.loop.Timeline;
 import java.nio.ByteBuffer;
@@ -127,7 +126,13 @@ public final class SimulatedNetwork {
         @Override
         public boolean send(long to, ByteBuffer frame) {
             Connection connection = connections.get(to);
-            return connection != null && connection.send(frame);
+            return connection != null && connection.send(frame, false);
+        }
+
+        @Override
+        public boolean sendUrgent(long to, ByteBuffer frame) {
+            Connection connection = connections.get(to);
+            return connection != null && connection.send(frame, true);
         }
 
         @Override
@@ -221,13 +226,12 @@ public final class SimulatedNetwork {
             }
         }
 
-        boolean send(ByteBuffer frame) {
+        boolean send(ByteBuffer frame, boolean urgent) {
             if (far == null || forward == null) {
                 return false;
             }
             Connection theirs = far.connections.get(near.settings.selfId());
             Lane returning = theirs != null && theirs.far == near ? theirs.back : null;
-            boolean urgent = FrameKind.isUrgent(frame.get(frame.position() + 4));
             (urgent && returning != null ? returning : forward).send(frame);
             return true;
         }

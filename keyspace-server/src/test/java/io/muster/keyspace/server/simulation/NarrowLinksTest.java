@@ -73,6 +73,17 @@ class NarrowLinksTest {
     }
 
     @Test
+    void aFollowerReceivesEntriesWhileItForwardsFurtherBatches() {
+        SimulatedMember follower = followers().getFirst();
+        CompletableFuture<Outcome> first = write(follower, 1_500);
+        CompletableFuture<Outcome> second = write(follower, 1_500);
+        CompletableFuture<Outcome> third = write(follower, 1_500);
+        assertSucceedsWithin(3_400, first);
+        assertSucceedsWithin(1_800, second);
+        assertSucceedsWithin(1_800, third);
+    }
+
+    @Test
     void aFollowerLearnsOfACommitWhileTheNextEntryArrives() {
         CompletableFuture<Outcome> first = write(followers().getFirst(), 500);
         pass(700);
