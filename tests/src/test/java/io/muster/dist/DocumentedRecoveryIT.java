@@ -125,10 +125,10 @@ class DocumentedRecoveryIT {
         m1.assertFails("etcdctl recover --data-dir m1/member --yes", "is inside a data directory");
         assertEquals(files, m1.type("find m1 -type f | sort | xargs cksum"));
 
-        // It is repeated on one survivor, and also run on a second.
-        m1.type(steps.get(1));
-        m1.type(steps.get(1));
+        // It is run on one survivor, and then twice on another, which takes precedence.
         m2.type(steps.get(1));
+        m1.type(steps.get(1));
+        m1.type(steps.get(1));
         m1.type("etcdctl recover --data-dir \"$(ls -d m1/backup-* | head -n 1)\" | grep 'v3 revision: 1[0-9]$'");
         m2.start("etcd");
         cluster.assertIntact(List.of(m2));

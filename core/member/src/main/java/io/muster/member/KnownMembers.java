@@ -14,6 +14,7 @@ import io.muster.storage.MemberIdentity;
 import io.muster.storage.PendingAddresses;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -35,6 +36,7 @@ final class KnownMembers implements ClusterView {
     private final Supplier<PendingAddresses> addresses;
     private final BooleanSupplier leavingOthers;
     private final CompletableFuture<Void> gone = new CompletableFuture<>();
+    private volatile Function<String, Optional<String>> sides = _ -> Optional.empty();
 
     KnownMembers(
             MemberIdentity identity,
@@ -101,6 +103,16 @@ final class KnownMembers implements ClusterView {
         if (!leavingOthers.getAsBoolean()) {
             gone.complete(null);
         }
+    }
+
+    /// Sets what responds to [#compareSides], which itself needs the members.
+    void compareSidesWith(Function<String, Optional<String>> responder) {
+        sides = responder;
+    }
+
+    @Override
+    public Optional<String> compareSides(String statement) {
+        return sides.apply(statement);
     }
 
     @Override

@@ -214,7 +214,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     @Override
     public Divergence divergence() {
-        return parts.checks.divergence();
+        return parts.checks.divergence().withFence(parts.precedence.fence());
     }
 
     @Override
@@ -294,7 +294,7 @@ public final class Member implements MemberView, AutoCloseable {
 
     /// Completes when the group has dropped this member, which should then stop.
     public CompletableFuture<Void> gone() {
-        return parts.members.known.gone();
+        return parts.splits.left();
     }
 
     /// Runs a short task repeatedly, on the engine's thread.

@@ -3,13 +3,16 @@ package io.muster.member;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.consensus.Outbox;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.peer.FrameReceiver;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
 import io.muster.member.peer.PeerSettings;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -75,6 +78,14 @@ final class MemberLinks implements Outbox {
     List<Long> removedCallers() {
         PeerLinks open = links;
         return open == null ? List.of() : open.removedCallers();
+    }
+
+    /// See [PeerLinks#compareSides]. It also works while the links are muted.
+    CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
+        PeerLinks open = links;
+        return open == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : open.compareSides(member, statement);
     }
 
     void close() {

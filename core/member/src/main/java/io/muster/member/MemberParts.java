@@ -64,6 +64,8 @@ final class MemberParts {
     private final HistoryWatch histories;
     final DamageWatch damage;
     final RepairTasks repairs;
+    final OwnPrecedence precedence;
+    final SplitWatch splits;
     volatile @Nullable Supplier<Vitals> vitals;
 
     /// Connects the parts. Nothing runs or listens before [#start].
@@ -153,6 +155,20 @@ final class MemberParts {
                 forced,
                 patience,
                 scheduler));
+        this.precedence = new OwnPrecedence(storage, this::fence);
+        this.splits = new SplitWatch(
+                new SplitWatch.Setup(
+                        storage.identity(),
+                        store,
+                        engine,
+                        links,
+                        members.known,
+                        history,
+                        histories::strangers,
+                        forced,
+                        scheduler),
+                precedence);
+        members.known.compareSidesWith(splits::respond);
         this.versions = new VersionRaiser(self, engine, links, members.known, store, keyspace);
         versionGuard.bindTo(meters);
         this.clockSetter = new ClockSetter(engine, versions, keyspace, clock);
@@ -252,6 +268,7 @@ final class MemberParts {
         members.close();
         figures.close();
         links.close();
+        precedence.close();
         storage.close();
     }
 
@@ -262,6 +279,12 @@ final class MemberParts {
 
     boolean isLearner() {
         return members.isLearner();
+    }
+
+    // Muted, it also counts toward no quorum of members that do not know of the fence.
+    private void fence(Failure failure) {
+        keyspace.fence(failure);
+        links.mute();
     }
 
     private int clusterVersion() {
@@ -293,6 +316,7 @@ final class MemberParts {
 
     private void tick() {
         histories.tick();
+        splits.tick();
         state.tick();
         keyspace.tick();
         v3.tick();

@@ -7,6 +7,7 @@ import io.muster.storage.Disk;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.MeteredDisk;
+import io.muster.storage.Precedence;
 import io.muster.storage.Storage;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
@@ -24,7 +25,8 @@ final class MemberStorage {
                         machine.scheduler().random(),
                         settings.clock().instant(),
                         settings.raft().maxClusterVersion(),
-                        settings.written() != null);
+                        settings.written() != null,
+                        false);
             } catch (IOException e) {
                 throw new UnusableDataDir(
                         "cannot start a new cluster in " + settings.data().dataDir() + ": " + Reason.of(e), e);
@@ -36,6 +38,7 @@ final class MemberStorage {
             return opened;
         }
         try (opened) {
+            opened.savePrecedence(Precedence.restored(settings.clock().instant()));
             RestoredStart.raiseTerm(opened, settings.clock().instant());
         } catch (IOException e) {
             throw new UnusableDataDir("cannot write to " + settings.data().dataDir() + ": " + Reason.of(e), e);

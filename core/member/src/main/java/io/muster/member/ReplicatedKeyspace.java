@@ -49,6 +49,7 @@ final class ReplicatedKeyspace implements Keyspace {
     private @Nullable DiskSpaceWatch space;
     private @Nullable MemoryWatch memory;
 
+    private volatile @Nullable Failure fence;
     // Odd while a large snapshot is replacing the keyspace.
     private final AtomicInteger departures = new AtomicInteger();
 
@@ -78,6 +79,11 @@ final class ReplicatedKeyspace implements Keyspace {
         memory = memoryWatch;
     }
 
+    /// Fails all further writes and linearizable reads.
+    void fence(Failure failure) {
+        fence = failure;
+    }
+
     /// A command about keys has an outcome about keys, so the cast is safe.
     @Override
     @SuppressWarnings("unchecked")
@@ -103,7 +109,7 @@ final class ReplicatedKeyspace implements Keyspace {
     /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
     /// short, because the store gets smaller only by deletes and compaction.
     CompletableFuture<CommandOutcome> propose(Command.V3 command, boolean adds) {
-        Failure refusal = adds ? refusal() : null;
+        Failure refusal = adds ? refusal() : fence;
         if (adds && refusal == null && memory != null) {
             refusal = memory.refusal();
         }
@@ -112,6 +118,10 @@ final class ReplicatedKeyspace implements Keyspace {
 
     @Override
     public CompletableFuture<Outcome> get(Read read) {
+        Failure fenced = fence;
+        if (fenced != null && read.consistency() == Read.Consistency.LINEARIZABLE) {
+            return CompletableFuture.completedFuture(fenced);
+        }
         return switch (read.consistency()) {
             case LOCAL -> CompletableFuture.completedFuture(read(read));
             // The first entry after a restore bumps the index. A quorum read must not report the index before it.
@@ -241,7 +251,7 @@ final class ReplicatedKeyspace implements Keyspace {
     }
 
     private @Nullable Failure refusal() {
-        return space == null ? null : space.refusal();
+        return fence != null || space == null ? fence : space.refusal();
     }
 
     private void refused(long number) {

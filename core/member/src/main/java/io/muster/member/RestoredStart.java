@@ -48,11 +48,18 @@ final class RestoredStart {
     /// @param random the source of the history ID
     /// @param version the cluster version to continue with
     /// @param migrated whether this process has just converted the data from etcd's
-    static void force(Storage storage, long random, Instant now, int version, boolean migrated) throws IOException {
+    /// @param explicit false for a flag, which may have been left in the configuration
+    static void force(Storage storage, long random, Instant now, int version, boolean migrated, boolean explicit)
+            throws IOException {
         // First, so that a crash cannot leave the forced log under the ID of the old history.
         storage.saveHistory(History.assigned(History.unreserved(random)));
         if (storage.recovered().vote().term() == 0) {
             return;
+        }
+        // A member that is alone already must not gain precedence by a mere restart.
+        if (explicit || storage.identity().members().size() > 1) {
+            storage.savePrecedence(
+                    storage.precedence().forced(storage.addresses().applyTo(storage.identity()), now));
         }
         List<Command> bump = List.of();
         if (!migrated && bumpsIndex(storage, version)) {

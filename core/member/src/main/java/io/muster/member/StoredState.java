@@ -90,7 +90,7 @@ public final class StoredState {
     public static void force(Path dataDir, @Nullable Path walDir, MemberIdentity identity, long random, Instant now)
             throws IOException {
         try (Storage storage = open(dataDir, walDir, identity)) {
-            RestoredStart.force(storage, random, now, identity.clusterVersion(), false);
+            RestoredStart.force(storage, random, now, identity.clusterVersion(), false, true);
         }
     }
 

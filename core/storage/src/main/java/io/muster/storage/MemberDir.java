@@ -32,6 +32,7 @@ public final class MemberDir {
             "condemned",
             "lacking",
             "history",
+            Precedence.FILE,
             "wal-dir",
             "v3",
             LogEnd.FILE,

@@ -38,6 +38,14 @@ public interface MemberFiles extends MemberPaths, AutoCloseable {
 
     void saveHistory(History history) throws IOException;
 
+    default Precedence precedence() {
+        return Precedence.read(snap().resolveSibling(Precedence.FILE));
+    }
+
+    default void savePrecedence(Precedence precedence) throws IOException {
+        precedence.save(snap().resolveSibling(Precedence.FILE));
+    }
+
     PendingAddresses addresses();
 
     void saveAddresses(PendingAddresses addresses) throws IOException;

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class StoppedDir implements AutoCloseable {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-    private static final List<String> FACTS = List.of("history", "lacking", "source", PendingAddresses.FILE);
+    private static final List<String> FACTS =
+            List.of("history", Precedence.FILE, "lacking", "source", PendingAddresses.FILE);
 
     private final Path dataDir;
     private final Path home;

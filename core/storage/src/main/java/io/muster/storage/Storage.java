@@ -313,6 +313,14 @@ public final class Storage implements AutoCloseable {
         files.close();
     }
 
+    public Precedence precedence() {
+        return files.precedence();
+    }
+
+    public void savePrecedence(Precedence precedence) throws IOException {
+        files.savePrecedence(precedence);
+    }
+
     public PendingAddresses addresses() {
         return files.addresses();
     }

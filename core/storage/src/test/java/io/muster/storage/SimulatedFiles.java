@@ -15,6 +15,7 @@ public final class SimulatedFiles implements MemberFiles {
     private @Nullable History history;
     private @Nullable DamageMark mark;
     private Runnable settingAside = () -> {};
+    private Precedence precedence = Precedence.NONE;
     private boolean lacking;
     private LogEnd logEnd = LogEnd.UNKNOWN;
 
@@ -124,6 +125,16 @@ public final class SimulatedFiles implements MemberFiles {
     @Override
     public void setLacking(boolean lacks) {
         lacking = lacks;
+    }
+
+    @Override
+    public Precedence precedence() {
+        return precedence;
+    }
+
+    @Override
+    public void savePrecedence(Precedence saved) {
+        precedence = saved;
     }
 
     @Override

@@ -46,6 +46,13 @@ record ClusterPart(
     private record State(String state, String word, String headline, String explanation) {}
 
     private static State diverged(Divergence divergence) {
+        if (divergence.isFenced()) {
+            return new State(
+                    "broken",
+                    "Fenced",
+                    "This side of the cluster refuses writes",
+                    "See the findings for the cause and the remedy.");
+        }
         return new State(
                 "broken",
                 "Diverged",

@@ -33,7 +33,7 @@ record QuorumProbe(MemberStores member) {
     /// Why this member's data may be wrong; empty when nothing suggests it.
     String corruption() {
         Divergence divergence = member.divergence();
-        if (divergence.inDoubt()) {
+        if (divergence.inDoubt() || divergence.isFenced()) {
             return divergence.trouble();
         }
         String damage = member.disk().damage();

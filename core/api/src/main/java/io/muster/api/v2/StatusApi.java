@@ -60,12 +60,13 @@ final class StatusApi {
                 .orElse("");
         boolean refuses = member.disk().refusal() != null && !excluded.contains("NOSPACE");
         String diverged = divergence.trouble();
-        String reason = !hang.isEmpty()
-                ? hang
+        String blocker = hang.isEmpty() && divergence.isFenced() ? "FENCED" : hang;
+        String reason = !blocker.isEmpty()
+                ? blocker
                 : !alarm.isEmpty()
                         ? "ALARM " + alarm
                         : !agreed && !refuses ? noQuorum() : member.disk().trouble();
-        boolean healthy = agreed && hang.isEmpty() && alarm.isEmpty() && !refuses;
+        boolean healthy = agreed && blocker.isEmpty() && alarm.isEmpty() && !refuses;
         if (!reason.isEmpty() || !diverged.isEmpty()) {
             // The first use of Context#json loads so many classes that a busy member misses etcdctl's timeout.
             context.status(healthy ? 200 : 503)

@@ -1,6 +1,7 @@
 package io.muster.api.v2;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -104,6 +105,18 @@ class HealthTest {
                 health.body());
         assertEquals(503, get("/readyz/data_corruption").statusCode());
         assertEquals(200, get("/health?exclude=CORRUPT").statusCode());
+        assertEquals(200, get("/livez").statusCode());
+    }
+
+    @Test
+    void fenceFailsHealthAndReadinessWithItsCauseAndRemedy() throws Exception {
+        server.diverge(Divergence.NONE.withFence("the cause"));
+
+        for (String path : new String[] {"/health", "/health?serializable=true&exclude=CORRUPT", "/readyz?verbose"}) {
+            HttpResponse<String> response = get(path);
+            assertEquals(503, response.statusCode(), path);
+            assertTrue(response.body().contains(Divergence.describeFence("the cause")), response::body);
+        }
         assertEquals(200, get("/livez").statusCode());
     }
 

@@ -77,6 +77,15 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
 
     /// All problems, errors first.
     public List<Problem> findings() {
+        // The remedies of the other findings would repair a side that must not run.
+        if (divergence.isFenced()) {
+            return List.of(new Problem(
+                    true,
+                    "fenced",
+                    "",
+                    "this side of the cluster refuses writes: " + divergence.fence(),
+                    Divergence.FENCE_REMEDY));
+        }
         return Stream.concat(
                         ClusterChecks.of(this).stream(),
                         members.stream().flatMap(each -> MemberChecks.of(this, each).stream()))

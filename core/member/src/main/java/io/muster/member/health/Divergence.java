@@ -11,7 +11,12 @@ import java.util.stream.Stream;
 /// @param otherData the members that had another digest after the same log entry
 /// @param otherHistory the members that belong to another history
 /// @param inDoubt whether this member may be the wrong one, because no quorum has confirmed its data
-public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt) {
+/// @param fence why this member's side of a split cluster refuses writes; empty when it does not
+public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt, String fence) {
+    /// What to do about a fence.
+    public static final String FENCE_REMEDY =
+            "to keep the other side's data, stop the members of this side, move their data directories away, and start them with --join. To keep this side's data, stop both sides, and run etcdctl recover on a member of this one";
+
     public static final Divergence NONE = new Divergence(Set.of(), Set.of(), false);
 
     static final String REMEDY =
@@ -22,9 +27,27 @@ public record Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean in
         otherHistory = Collections.unmodifiableSet(new TreeSet<>(otherHistory));
     }
 
+    public Divergence(Set<Long> otherData, Set<Long> otherHistory, boolean inDoubt) {
+        this(otherData, otherHistory, inDoubt, "");
+    }
+
+    public Divergence withFence(String reason) {
+        return new Divergence(otherData, otherHistory, inDoubt, reason);
+    }
+
+    public boolean isFenced() {
+        return !fence.isEmpty();
+    }
+
+    /// A fence and its remedy, in one line.
+    public static String describeFence(String reason) {
+        return "this side of the cluster is fenced, and refuses writes: " + reason + ". Its data is kept; "
+                + FENCE_REMEDY;
+    }
+
     /// What is wrong and the remedy, in one line; empty when nothing is.
     public String trouble() {
-        return members().map(this::trouble).collect(Collectors.joining(". "));
+        return isFenced() ? describeFence(fence) : members().map(this::trouble).collect(Collectors.joining(". "));
     }
 
     /// The same for one member.

@@ -6,6 +6,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// The cluster as one member knows it. Every method may be called from any thread, and none blocks.
@@ -30,6 +31,14 @@ public interface ClusterView {
 
     /// Records that the other members have removed this one.
     void thisMemberIsGone();
+
+    /// Responds to [PeerLinks#compareSides]; empty while this member has no statement. Unlike the other methods, it
+    /// may wait for the disk.
+    ///
+    /// @throws IllegalArgumentException when the statement is malformed
+    default Optional<String> compareSides(String statement) {
+        return Optional.empty();
+    }
 
     /// The cluster version, as far as this member has applied the log.
     int version();

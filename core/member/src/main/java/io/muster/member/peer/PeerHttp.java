@@ -18,7 +18,9 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpHeader;
@@ -28,7 +30,7 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /// The HTTP paths of the peer port: `/members` for a member that wants to join, `/version`, `/muster/figures` for
-/// the page of another member, and the paths of [PeerPort#api].
+/// the page of another member, that of [SideCalls], and the paths of [PeerPort#api].
 final class PeerHttp extends EntryHandler {
     /// The path of a member's [MemberFigures].
     static final String FIGURES = "/muster/figures";
@@ -66,6 +68,9 @@ final class PeerHttp extends EntryHandler {
                 open(FIGURES),
                 exchange ->
                         http.send(exchange, (out, _) -> out.writeRawValue(PeerFigures.write(http.cluster.figures()))));
+        routes.add(
+                new Route("PUT", SideCalls.PATH, Audience.ANYONE, Body.flat(SideCalls.MAX_BYTES)),
+                exchange -> Thread.startVirtualThread(() -> http.compareSides(exchange)));
         if (api != null) {
             api.addTo(routes);
         }
@@ -88,6 +93,22 @@ final class PeerHttp extends EntryHandler {
         if (api != null) {
             api.close();
         }
+    }
+
+    private void compareSides(Exchange exchange) {
+        int status;
+        String text;
+        try {
+            Optional<String> own = cluster.compareSides(new String(exchange.body(), StandardCharsets.UTF_8));
+            status = own.isPresent() ? 200 : 503;
+            text = own.orElse("this member has no data yet\n");
+        } catch (IllegalArgumentException e) {
+            status = 400;
+            text = "malformed statement: " + e.getMessage() + "\n";
+        }
+        exchange.response().setStatus(status);
+        exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, "text/plain; charset=utf-8");
+        exchange.response().write(true, StandardCharsets.UTF_8.encode(text), exchange.callback());
     }
 
     private String founders() {

@@ -1,8 +1,11 @@
 package io.muster.member.peer;
 
+import io.muster.keyspace.membership.MemberInfo;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /// A member's links to the other members, for frames in both directions. Every method may be called from any
 /// thread, and none but [#close] blocks.
@@ -35,6 +38,10 @@ public interface PeerLinks extends AutoCloseable {
     default List<Long> removedCallers() {
         return List.of();
     }
+
+    /// Sends this member's statement about its side of a split cluster to whoever responds at the member's peer URLs.
+    /// Completes within a few seconds with that process's statement; empty if it makes none.
+    CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement);
 
     @Override
     void close();

@@ -3,6 +3,7 @@ package io.muster.member.peer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.MemberInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,9 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,7 @@ public final class SocketLinks implements PeerLinks {
     private final Map<Long, List<String>> toldUrls = new ConcurrentHashMap<>();
     private final Set<Long> displaced = ConcurrentHashMap.newKeySet();
     private final RemovedCallers removedCallers = new RemovedCallers();
+    private final SideCalls sideCalls;
     private boolean closed;
 
     /// See [PeerNetwork#connect].
@@ -48,6 +52,7 @@ public final class SocketLinks implements PeerLinks {
         this.receiver = receiver;
         this.traffic = new PeerTraffic(meters);
         this.removal = new RemovalNotices(settings.cluster(), settings.selfId());
+        this.sideCalls = new SideCalls(settings.port().calling());
         this.listener = settings.port().listen().isEmpty() ? null : PeerListener.open(settings, acceptor);
         follow(Set.of());
     }
@@ -116,7 +121,13 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
+    public CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
+        return sideCalls.call(member, statement);
+    }
+
+    @Override
     public void close() {
+        sideCalls.close();
         synchronized (this) {
             closed = true;
             links.values().forEach(OutboundLink::close);

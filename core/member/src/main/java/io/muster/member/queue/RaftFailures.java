@@ -22,6 +22,12 @@ public final class RaftFailures {
 
     private RaftFailures() {}
 
+    /// The cluster has split, and this member's side has given way. The request was not proposed.
+    public static Failure fenced(String reason) {
+        return new Failure(
+                ErrorCode.RAFT_INTERNAL, "etcdserver: member is fenced: " + reason + "; see etcdctl doctor", 0);
+    }
+
     /// Some member might not be able to apply the command.
     public static Failure needsVersion(int version) {
         return new Failure(

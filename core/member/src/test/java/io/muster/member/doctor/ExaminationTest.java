@@ -99,6 +99,7 @@ class ExaminationTest {
         assertEquals("error quota", findings(third -> third.alarms = List.of("NOSPACE")));
         assertEquals("warning auth-v2, warning auth-v3", findings(third -> third.open = List.of("v2", "v3")));
         assertEquals("error quorum", findings(false, Divergence.NONE, new Report()));
+        assertEquals("error fenced", findings(false, Divergence.NONE.withFence("the cause"), new Report()));
         assertEquals("error divergence 3", findings(true, new Divergence(Set.of(3L), Set.of(), false), new Report()));
     }
 

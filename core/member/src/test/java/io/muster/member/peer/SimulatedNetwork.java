@@ -2,6 +2,7 @@ package io.muster.member.peer;
 
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.host.loop.Timeline;
+import io.muster.keyspace.membership.MemberInfo;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,9 +10,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +107,7 @@ public final class SimulatedNetwork {
         private final RemovalNotices removal;
         private final Map<Long, Connection> connections = new TreeMap<>();
         private final Set<Long> told = new TreeSet<>();
+        private final Set<Long> displaced = new HashSet<>();
         private boolean closed;
 
         Links(SimulatedProcess process, PeerSettings settings, FrameReceiver receiver) {
@@ -147,6 +151,25 @@ public final class SimulatedNetwork {
             return connection == null || connection.far == null
                     ? 0
                     : connection.far.settings.cluster().supportedVersion();
+        }
+
+        @Override
+        public boolean isDisplaced(long member) {
+            return displaced.contains(member);
+        }
+
+        @Override
+        public CompletableFuture<Optional<String>> compareSides(MemberInfo member, String statement) {
+            CompletableFuture<Optional<String>> response = new CompletableFuture<>();
+            process.after(usualNanos, () -> {
+                Links there = at(member.id());
+                boolean open = passes(settings.selfId(), member.id()) && passes(member.id(), settings.selfId());
+                Optional<String> theirs = there != null && open && !there.process.isPaused()
+                        ? there.settings.cluster().compareSides(statement)
+                        : Optional.empty();
+                process.after(usualNanos, () -> response.complete(theirs));
+            });
+            return response;
         }
 
         @Override
@@ -204,6 +227,11 @@ public final class SimulatedNetwork {
             if (far == null) {
                 if (there != null && open && !there.process.isPaused()) {
                     int verdict = there.verdictOn(near.settings.selfId());
+                    if (verdict == Hello.GONE) {
+                        near.displaced.add(to);
+                    } else {
+                        near.displaced.remove(to);
+                    }
                     near.removal.received(to, verdict);
                     if (verdict == Hello.WELCOME) {
                         far = there;

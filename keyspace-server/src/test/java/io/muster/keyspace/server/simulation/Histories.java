@@ -3,6 +3,7 @@ package io.muster.keyspace.server.simulation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /// The histories of a world. A new one begins only where the operator has made that unavoidable.
@@ -10,6 +11,7 @@ final class Histories {
     private final World world;
     private final List<SimulatedHistory> all = new CopyOnWriteArrayList<>();
     private final Map<Origin, SimulatedHistory> open = new HashMap<>();
+    private final Map<SimulatedHistory, SimulatedHistory> parents = new HashMap<>();
 
     Histories(World world) {
         this.world = world;
@@ -29,7 +31,14 @@ final class Histories {
     ///
     /// @param committed the last entry that the member has and that was committed in `parent`
     SimulatedHistory fork(SimulatedHistory parent, long committed) {
-        return add(parent.origin(), parent.log().copyThrough(committed));
+        SimulatedHistory forced = add(parent.origin(), parent.log().copyThrough(committed));
+        parents.put(forced, parent);
+        return forced;
+    }
+
+    /// The history from which a forced start began this one; empty for any other.
+    Optional<SimulatedHistory> parentOf(SimulatedHistory history) {
+        return Optional.ofNullable(parents.get(history));
     }
 
     /// Whether no earlier history has the same origin.

@@ -160,6 +160,10 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     "Members of different histories replicate to each other.",
                     Mutation.returns("member.HistoryClaim", "sharesHistoryWith", 1)),
             bug(
+                    "open-split",
+                    "The side that a forced start has left behind keeps accepting writes.",
+                    Mutation.returns("member.Side", "competesWith", 0)),
+            bug(
                     "obeyed-contradiction",
                     "A committed entry is replaced without a word.",
                     Mutation.returns("consensus.CommittedEntries", "compare", 0),

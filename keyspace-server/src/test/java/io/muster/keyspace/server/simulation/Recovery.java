@@ -95,6 +95,7 @@ final class Recovery {
         for (int i = 0; i < STEPS_TO_MEET; i++) {
             goOn();
         }
+        await("both sides of a forced start accept writes", () -> !new Splits(world).isOpen());
         compareStates();
         SimulatedHistory kept = survivor().orElseGet(this::restoreAll);
         world.tell("the operator keeps " + kept);
@@ -119,6 +120,7 @@ final class Recovery {
     private Optional<SimulatedHistory> survivor() {
         return world.histories().all().reversed().stream()
                 .filter(history -> history.keepsQuorum() && (history.isEstablished() || isAwaited(history)))
+                .filter(history -> !new Splits(world).isFenced(history))
                 // A forced start does not bring back a member that was removed, and then removes no others.
                 .filter(history -> !history.voters().stream().allMatch(history::isRemoved))
                 .filter(history -> world.founders().stream()
