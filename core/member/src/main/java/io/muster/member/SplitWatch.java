@@ -107,7 +107,7 @@ final class SplitWatch {
             prepareToLeave();
         } else if (canState()) {
             Set<Long> strangers = setup.strangers().get();
-            var _ = callMembers(id -> setup.links().isDisplaced(id) || strangers.contains(id)
+            var _ = callMembers(id -> (setup.links().isDisplaced(id) || strangers.contains(id))
                     ? own.get().fence() == null
                     : setup.links().isUp(id) && hasNewsFor(id));
             if (rounds++ % ROUNDS_PER_SEARCH == 0 && own.get().fence() == null) {
