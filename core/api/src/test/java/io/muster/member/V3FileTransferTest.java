@@ -90,20 +90,20 @@ class V3FileTransferTest {
 
     @Test
     void theTransferResumesAfterABrokenLinkAndARestart() {
-        start(ClusterRecord.LATEST_VERSION, 300 << 10);
+        start(ClusterRecord.LATEST_VERSION, 500 << 10);
         isolateAfter = 1;
         cluster.startMember(2);
         eventually("the first part", () -> cluster.reachable().size() == 1);
-        isolateAfter = 5 << 20;
+        isolateAfter = 9 << 20;
         cluster.rejoin(2);
-        eventually("five parts", () -> cluster.reachable().size() == 1);
+        eventually("three parts", () -> cluster.reachable().size() == 1);
         cluster.stop(2);
         isolateAfter = Long.MAX_VALUE;
         cluster.startMember(2);
         assertJoins();
         assertEquals(1, count("checkpoint"));
         long repeated = appended.get() - cluster.member(2).v3().diskBytes();
-        assertTrue(repeated < 4 << 20, repeated + " bytes were written twice");
+        assertTrue(repeated < 8 << 20, repeated + " bytes were written twice");
     }
 
     @Test

@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /// [#read].
 final class OutgoingSnapshot {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingSnapshot.class);
+    // Each part costs a round trip through the threads of two busy members. Append requests are as large.
+    private static final int CHECKPOINT_PART_FACTOR = 3;
 
     private final SnapshotDirectory snapshots;
     private final Snapshot file;
@@ -39,7 +41,7 @@ final class OutgoingSnapshot {
         this.manifest = new SnapshotPart.Manifest(
                 file.length(),
                 file.checksum(),
-                partBytes,
+                checkpoint == null ? partBytes : CHECKPOINT_PART_FACTOR * partBytes,
                 checkpoint == null ? null : checkpoint.source().info());
         if (checkpoint != null) {
             checkpoint.acquire();

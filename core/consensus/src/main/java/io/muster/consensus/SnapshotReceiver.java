@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 /// A follower's side of a snapshot transfer. It asks for one part at a time. A [Worker] writes the parts and loads the
 /// state, so the engine keeps responding. The engine learns of a snapshot only when it is durable and loaded. For the
 /// engine's thread.
+///
+/// Within a checkpoint, it asks for the next part while the worker writes one, so link and disk work at the same time.
 final class SnapshotReceiver {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
 
@@ -29,6 +31,10 @@ final class SnapshotReceiver {
     // The leader expects a response to its latest request, also if that arrived while the worker was busy.
     private @Nullable InstallSnapshotRequest latest;
     private @Nullable Wanted wanted;
+    // The part that has arrived while the worker was busy.
+    private @Nullable InstallSnapshotRequest early;
+    // The part after the last one that was stored. Asking early after any other would repeat parts that fail.
+    private @Nullable Wanted inSequence;
     private boolean busy;
     private boolean installing;
 
@@ -82,18 +88,35 @@ final class SnapshotReceiver {
         latest = request;
         SnapshotChunk chunk = request.getSnapshotChunk();
         if (busy) {
-            return;
-        }
-        if (chunk == null) {
+            if (chunk != null && isInCheckpoint(chunk, 0)) {
+                early = request;
+            }
+        } else if (chunk == null) {
             respond();
         } else {
-            busy = true;
-            installing = chunk.getSnapshotChunkIndex() == chunk.getSnapshotChunkCount() - 1;
-            if (installing) {
-                dropContradicted(request.getSnapshotIndex());
-            }
-            worker.run(() -> incoming.add(chunk, request.getTerm()), progress -> stored(request, progress));
+            write(request);
         }
+    }
+
+    private void write(InstallSnapshotRequest request) {
+        SnapshotChunk chunk = request.getSnapshotChunk();
+        int part = chunk.getSnapshotChunkIndex();
+        busy = true;
+        installing = part == chunk.getSnapshotChunkCount() - 1;
+        if (installing) {
+            dropContradicted(request.getSnapshotIndex());
+        }
+        worker.run(() -> incoming.add(chunk, request.getTerm()), progress -> stored(request, progress));
+        if (isInCheckpoint(chunk, 1) && Wanted.of(request, part).equals(inSequence)) {
+            wanted = Wanted.of(request, part + 1);
+            respond();
+        }
+    }
+
+    /// Whether the part that comes `distance` parts after this one belongs to a checkpoint.
+    private static boolean isInCheckpoint(SnapshotChunk chunk, int distance) {
+        SnapshotPart.Manifest manifest = ((SnapshotPart) chunk.getOperation()).manifest();
+        return manifest != null && chunk.getSnapshotChunkIndex() + distance < manifest.checkpointParts();
     }
 
     /// Frees the disk space of an incomplete snapshot whose entries have arrived without it. Call often.
@@ -135,10 +158,23 @@ final class SnapshotReceiver {
     }
 
     private void stored(InstallSnapshotRequest request, IncomingSnapshot.Progress progress) {
+        InstallSnapshotRequest next = early;
+        early = null;
+        inSequence = null;
         switch (progress) {
             case IncomingSnapshot.Wants(int part) -> {
                 idle(Wanted.of(request, part));
-                respond();
+                if (part == request.getSnapshotChunk().getSnapshotChunkIndex() + 1) {
+                    inSequence = wanted;
+                }
+                if (next != null
+                        && next.getTerm() == node.term()
+                        && Wanted.of(next, next.getSnapshotChunk().getSnapshotChunkIndex())
+                                .equals(wanted)) {
+                    write(next);
+                } else {
+                    respond();
+                }
             }
             case IncomingSnapshot.Postponed(int part) -> idle(Wanted.of(request, part));
             case IncomingSnapshot.Saved(Snapshot snapshot) -> {
