@@ -5,6 +5,7 @@ import static io.muster.member.V3Writes.fingerprint;
 import static io.muster.member.V3Writes.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.ClusterRecord;
@@ -12,6 +13,7 @@ import io.muster.member.v3.V3Disk;
 import io.muster.mvcc.backend.BackendDirectory;
 import io.muster.mvcc.backend.DiskFullException;
 import io.muster.mvcc.backend.IncomingCheckpoint;
+import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.storage.Snapshot;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -157,6 +159,42 @@ class V3FileTransferTest {
         assertEquals(0, count("accept"));
         assertEquals(List.of(), directories(2));
         cluster.forgetHalts();
+    }
+
+    @Test
+    void filesOfAnEarlierProcessAreDeletedOnceTheLogContinues() throws IOException {
+        cluster = TestCluster.startStable(root, 1, SNAPSHOT_COUNT);
+        put(cluster.member(1), "k", "1");
+        cluster.stop(1);
+        Files.createFile(Files.createDirectory(v3(1).resolve("incoming-9-1")).resolve("CURRENT"));
+        cluster.startMember(1);
+        put(cluster.member(1), "k", "2");
+        assertEquals(List.of("store-1"), directories(1));
+    }
+
+    @Test
+    void aStoreThatHasAllEntriesOfTheCheckpointIsFlushedInsteadOfReplaced() {
+        cluster = TestCluster.startStable(root, 3, 10 * SNAPSHOT_COUNT);
+        long leader = cluster.awaitLeader();
+        long lagging = cluster.awaitFollower();
+        MemoryV3Disk disk = new MemoryV3Disk();
+        cluster.ids().forEach(id -> cluster.v3Disks.put(id, id == lagging ? disk : new MemoryV3Disk()));
+        put(cluster.member(lagging), "k", "1");
+        long last = cluster.member(leader).status().index();
+        eventually(
+                "the member", () -> cluster.member(leader).progress().matched().getOrDefault(lagging, 0L) >= last);
+        MemoryBackend store = disk.directory().current();
+        assertTrue(store.unflushedWrites() > 0);
+        cluster.isolate(lagging);
+        while (cluster.member(leader).parts().storage.log().firstIndex() <= last + 1) {
+            cluster.set(leader, "/v2", "x".repeat(SMALL_VALUES));
+        }
+        cluster.rejoin(lagging);
+        long end = cluster.member(leader).status().index();
+        eventually("the snapshot", () -> cluster.member(lagging).status().index() >= end);
+        assertSame(store, disk.directory().current());
+        assertEquals(0, store.unflushedWrites());
+        assertFalse(disk.directory().hasReceived(last));
     }
 
     private void start(int version, int valueBytes) {
