@@ -89,7 +89,7 @@ public final class DataDir implements MemberFiles {
         Optional<Path> file = MemberDir.identity(TakenOverDir.home(dataDir));
         if (file.isPresent()) {
             try {
-                return Optional.of(MemberIdentity.parse(Files.readString(file.get())));
+                return Optional.of(MemberIdentity.parse(MirroredFile.read(file.get())));
             } catch (IOException | IllegalArgumentException e) {
                 throw new UnusableDataDir("cannot read " + Reason.of(file.get(), e), e);
             }
@@ -224,6 +224,7 @@ public final class DataDir implements MemberFiles {
     public synchronized void requireVersion(int clusterVersion) throws IOException {
         saved = saved.raisedTo(clusterVersion);
         writeIdentity(member, saved);
+        MirroredFile.mend(member, clusterVersion);
     }
 
     @Override
@@ -244,7 +245,7 @@ public final class DataDir implements MemberFiles {
 
     private static Optional<History> readHistory(Path file) {
         try {
-            return Files.exists(file) ? Optional.of(History.parse(Files.readString(file))) : Optional.empty();
+            return Files.exists(file) ? Optional.of(History.parse(MirroredFile.read(file))) : Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             throw new UnusableDataDir(
                     "cannot read " + Reason.of(file, e)
@@ -256,7 +257,7 @@ public final class DataDir implements MemberFiles {
 
     @Override
     public void saveHistory(History history) throws IOException {
-        write(member, HISTORY, history.toText());
+        MirroredFile.write(member, HISTORY, history.toText());
     }
 
     @Override
@@ -299,6 +300,7 @@ public final class DataDir implements MemberFiles {
     @Override
     public void logOpened() throws IOException {
         LogLocation.save(member, walDir);
+        MirroredFile.mend(member, identity.clusterVersion());
     }
 
     @Override
@@ -363,7 +365,7 @@ public final class DataDir implements MemberFiles {
     }
 
     private static void writeIdentity(Path member, MemberIdentity identity) throws IOException {
-        write(member, IDENTITY, identity.toText());
+        MirroredFile.write(member, IDENTITY, identity.toText());
     }
 
     // After a crash, either the whole file exists or none of it.

@@ -46,7 +46,8 @@ public final class DataDirCopy {
         Path member = MemberDir.in(to);
         FilePermissions.makeDirectory(member);
         Path identity = member.resolve("identity");
-        copyFile(MemberDir.identity(dataDir).orElse(MemberDir.in(dataDir).resolve("identity")), identity);
+        MirroredFile.copy(
+                MemberDir.identity(dataDir).orElse(MemberDir.in(dataDir).resolve("identity")), identity);
         LogEnd.read(MemberDir.find(dataDir, LogEnd.FILE)).save(member);
         copyFiles(MemberDir.find(dataDir, "snap"), ".snap", member.resolve("snap"));
         // In this order, the v3 store is neither behind the snapshots nor ahead of the log.
@@ -74,7 +75,7 @@ public final class DataDirCopy {
     }
 
     /// The copy does not get the permissions of the original, which other users may be allowed to read.
-    private static void copyFile(Path file, Path to) throws IOException {
+    static void copyFile(Path file, Path to) throws IOException {
         try (OutputStream copy = Channels.newOutputStream(FilePermissions.open(to, CREATE, TRUNCATE_EXISTING, WRITE))) {
             Files.copy(file, copy);
         }

@@ -2,8 +2,10 @@ package io.muster.storage;
 
 import io.muster.common.os.Reason;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -94,7 +96,7 @@ final class LogLocation {
         // The file names itself, which tells a copy of the data directory from the original.
         String text = walDir.toAbsolutePath() + "\n" + file.toAbsolutePath() + "\n";
         try {
-            if (Files.notExists(file) || !Files.readString(file).equals(text)) {
+            if (Files.notExists(file) || !textOf(file).equals(text)) {
                 DataDir.write(member, WAL_DIR, text);
             }
         } catch (IOException e) {
@@ -145,14 +147,27 @@ final class LogLocation {
     }
 
     private static Optional<Path> saved(Path file) throws IOException {
-        List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
-        if (lines.size() != 2) {
+        List<String> lines = Files.exists(file) ? textOf(file).lines().toList() : List.of();
+        if (lines.size() != 2 || !lines.stream().allMatch(LogLocation::isPath)) {
             return Optional.empty();
         }
         // The saved log belongs to the original, which may have continued since it was copied.
         Path original = Path.of(lines.getLast());
         boolean isCopy = Files.exists(original) && !Files.isSameFile(original.getParent(), file.getParent());
         return isCopy ? Optional.empty() : Optional.of(Path.of(lines.getFirst()));
+    }
+
+    // Damage in this file must not stop the member.
+    private static String textOf(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    }
+
+    private static boolean isPath(String text) {
+        try {
+            return Path.of(text).getParent() != null;
+        } catch (InvalidPathException _) {
+            return false;
+        }
     }
 
     static Optional<Path> newestSegment(Path directory, Disk disk) throws IOException {

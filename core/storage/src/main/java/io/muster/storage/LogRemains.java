@@ -170,9 +170,7 @@ public final class LogRemains {
         long claimedEnd = hasHeader ? (start + RecordCodec.HEADER + (long) segment.getInt(start) + 7) & ~7L : 0;
         boolean fits = claimedEnd > start && claimedEnd <= segment.limit();
         // The record's own length comes first, because a value may contain bytes that look like a record.
-        int next = fits && recordAt(segment, (int) claimedEnd) != null
-                ? (int) claimedEnd
-                : start + 8;
+        int next = fits && recordAt(segment, (int) claimedEnd) != null ? (int) claimedEnd : start + 8;
         while (next < used && recordAt(segment, next) == null) {
             next += 8;
         }
@@ -181,9 +179,8 @@ public final class LogRemains {
         int size = stop - start - (start == 0 ? HEAD : 0);
         if (size >= SMALLEST_ENTRY && hasHeader) {
             hidesOneEntry = fits && stop <= claimedEnd;
-            int payloadEnd = fits
-                    ? start + RecordCodec.HEADER + segment.getInt(start)
-                    : Math.min(stop, segment.limit());
+            int payloadEnd =
+                    fits ? start + RecordCodec.HEADER + segment.getInt(start) : Math.min(stop, segment.limit());
             byte[] payload = new byte[Math.max(0, payloadEnd - start - PAYLOAD_OFFSET)];
             segment.get(start + PAYLOAD_OFFSET, payload);
             unverified.putIfAbsent(lastIndex + 1, payload);
@@ -258,8 +255,8 @@ public final class LogRemains {
 
     private void checkHead(LogRecord.Head found, Path path) {
         if (found.format() != RecordCodec.FORMAT) {
-            throw new UnusableDataDir("log file " + path + " has format " + found.format()
-                    + "; use the release that wrote it");
+            throw new UnusableDataDir(
+                    "log file " + path + " has format " + found.format() + "; use the release that wrote it");
         }
         LogRecord.Head first = Objects.requireNonNullElse(head, found);
         if (first.clusterId() != found.clusterId() || first.memberId() != found.memberId()) {

@@ -184,8 +184,8 @@ public final class MemberRemains {
             return rebuiltIdentity(head);
         }
         if (!logIsInside) {
-            throw new UnusableDataDir("the log belongs to member " + Long.toHexString(head.memberId())
-                    + ", which " + file("identity") + " does not name; correct --data-dir or --wal-dir");
+            throw new UnusableDataDir("the log belongs to member " + Long.toHexString(head.memberId()) + ", which "
+                    + file("identity") + " does not name; correct --data-dir or --wal-dir");
         }
         return rebuiltIdentity(head);
     }
@@ -218,7 +218,9 @@ public final class MemberRemains {
 
     private Path file(String name) {
         Path found = MemberDir.find(home, name);
-        return Files.exists(found) || !Files.exists(MemberDir.in(home)) ? found : MemberDir.in(home).resolve(name);
+        return Files.exists(found) || !Files.exists(MemberDir.in(home))
+                ? found
+                : MemberDir.in(home).resolve(name);
     }
 
     private static List<Path> list(Path directory, Pattern names) throws IOException {

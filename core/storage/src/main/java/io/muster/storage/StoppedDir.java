@@ -112,7 +112,9 @@ public final class StoppedDir implements AutoCloseable {
         for (String name : FACTS) {
             Path file = MemberDir.find(home, name);
             if (Files.exists(file)) {
-                DataDir.force(Files.copy(file, MemberDir.in(to).resolve(name)));
+                Path copy = MemberDir.in(to).resolve(name);
+                MirroredFile.copy(file, copy);
+                DataDir.force(copy);
             }
         }
     }
@@ -186,8 +188,7 @@ public final class StoppedDir implements AutoCloseable {
         for (Path part : List.of(member, member.resolve("wal"), member.resolve("snap"), member.resolve("v3"))) {
             if (Files.isSymbolicLink(part)) {
                 throw new UnusableDataDir(
-                        part
-                                + " is a symbolic link, so the new data would be on another disk; " + remedy);
+                        part + " is a symbolic link, so the new data would be on another disk; " + remedy);
             }
         }
         LogLocation.checkReplaceable(dataDir, walDir);

@@ -89,6 +89,7 @@ class MaxClusterVersionTest {
             StartFailure start = assertThrows(StartFailure.class, () -> servers.start(first, HOLD));
             assertEquals("cannot use data directory " + first.dataDir() + ": " + REMEDY, start.getMessage());
 
+            Files.delete(identity.resolveSibling("identity.copy"));
             Files.writeString(identity, Files.readString(identity).replace("cluster-version=4", "cluster-version=99"));
             String newer = String.valueOf(
                     assertThrows(StartFailure.class, () -> servers.start(first)).getMessage());

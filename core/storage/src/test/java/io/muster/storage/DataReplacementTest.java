@@ -1,0 +1,200 @@
+package io.muster.storage;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Finding damage in files that are in use, and replacing them.
+class DataReplacementTest {
+    private static final LogRecord.Vote VOTE = new LogRecord.Vote(5, 9);
+    private static final History HISTORY = History.assigned(0xABC);
+    private static final MemberIdentity IDENTITY = new MemberIdentity(
+                    0xC1, 7, List.of(new MemberInfo(7, "m7", List.of("http://m7:2380"), List.of())))
+            .raisedTo(RepairGrant.CLUSTER_VERSION);
+
+    @TempDir
+    private Path root;
+
+    private @Nullable Path walDir;
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theMemberKeepsItsVoteAndCountsForNothing(boolean separateWal) throws IOException {
+        walDir = separateWal ? root.resolve("log") : null;
+        fill().close();
+        flip(segment(1), 200);
+        byte[] damaged = Files.readAllBytes(segment(1));
+        beginRepair();
+
+        assertRepaired();
+        assertArrayEquals(damaged, Files.readAllBytes(member("quarantine/wal").resolve(WriteAheadLog.segmentName(1))));
+        assertTrue(Files.exists(member("quarantine/v3/store-1")));
+        assertEquals(List.of(), new FileDisk().list(member("v3")));
+    }
+
+    @Test
+    void aStartCompletesAnInterruptedMove() throws IOException {
+        fill().close();
+        beginRepair();
+        Files.move(segment(1), Files.createDirectories(member("quarantine/wal")).resolve(WriteAheadLog.segmentName(1)));
+        assertRepaired();
+    }
+
+    @Test
+    void aStartAfterTheMoveKeepsTheDamagedFiles() throws IOException {
+        fill().close();
+        byte[] old = Files.readAllBytes(segment(1));
+        beginRepair();
+        DamageMark mark;
+        try (DataDir files = files()) {
+            mark = files.damage().mark().orElseThrow();
+        }
+        open().close();
+        try (DataDir files = files()) {
+            files.damage().save(mark.at(DamageMark.Stage.MOVED));
+        }
+
+        assertRepaired();
+        assertArrayEquals(old, Files.readAllBytes(member("quarantine/wal").resolve(WriteAheadLog.segmentName(1))));
+    }
+
+    @Test
+    void aDamagedMarkMovesNothing() throws IOException {
+        fill().close();
+        Files.writeString(member("damaged"), "format=1 stage=granted");
+        try (Storage storage = open()) {
+            assertFalse(storage.recovered().entries().isEmpty());
+            assertEquals(
+                    Optional.of(DamageMark.Stage.FOUND), storage.damage().mark().map(DamageMark::stage));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aCheckFindsDamageInAnySegment(int sequence) throws IOException {
+        try (Storage storage = fill()) {
+            storage.log().verify(0, _ -> {});
+            flip(segment(sequence), 200);
+            String finding = assertThrows(DamagedData.class, () -> storage.log().verify(0, _ -> {}))
+                    .finding();
+            assertTrue(finding.contains(segment(sequence) + " is damaged at offset"), finding);
+        }
+    }
+
+    @Test
+    void damageBeforeTheNewestSnapshotStopsNothing() throws IOException {
+        try (Storage storage = fill()) {
+            snapshot(storage, 2);
+            snapshot(storage, 20);
+            flip(segment(1), 2000);
+            storage.log().verify(20, _ -> {});
+        }
+        try (Storage storage = open()) {
+            assertEquals(20, storage.recovered().entriesAfter());
+        }
+    }
+
+    @Test
+    void aCheckRenamesADamagedSnapshot() throws IOException {
+        try (Storage storage = fill()) {
+            Path file = snapshot(storage, 20).path();
+            storage.snapshots().verifyNewest(_ -> {});
+            flip(file, 3);
+            assertThrows(DamagedSnapshot.class, () -> storage.snapshots().verifyNewest(_ -> {}));
+            assertEquals(Optional.empty(), storage.snapshots().newest());
+            assertTrue(Files.exists(Path.of(file + ".broken")));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"identity", "identity.copy", "history", "history.copy", "wal-end", "wal-dir"})
+    void aStartSurvivesDamageInASmallFile(String name) throws IOException {
+        walDir = root.resolve("log");
+        fill().close();
+        byte[] sound = Files.readAllBytes(member(name));
+        byte[] flipped = sound.clone();
+        flipped[sound.length / 2] ^= (byte) 0x80;
+        for (byte[] damaged : List.of(flipped, new byte[sound.length], new byte[0])) {
+            Files.write(member(name), damaged);
+            try (Storage storage = open()) {
+                assertEquals(IDENTITY, storage.identity());
+                assertEquals(Optional.of(HISTORY), storage.history());
+            }
+            assertArrayEquals(sound, Files.readAllBytes(member(name)));
+        }
+    }
+
+    private void assertRepaired() throws IOException {
+        for (int start = 0; start < 2; start++) {
+            try (Storage storage = open()) {
+                assertEquals(VOTE, storage.recovered().vote());
+                assertEquals(List.of(), storage.recovered().entries());
+                assertTrue(storage.recovered().lacking());
+                assertEquals(Optional.empty(), storage.damage().mark());
+            }
+        }
+    }
+
+    private void beginRepair() throws IOException {
+        try (DataDir files = files()) {
+            DataReplacement.begin(files, new FileDisk(), "a file is damaged");
+            assertTrue(files.isLacking());
+        }
+    }
+
+    // Two segments, and a vote that only the second one has.
+    private Storage fill() throws IOException {
+        Storage storage = open();
+        storage.saveHistory(HISTORY);
+        for (int index = 1; index <= 20; index++) {
+            storage.log().append(new LogRecord.Entry(index, 1, new byte[300]));
+            storage.log().flush();
+        }
+        storage.log().append(VOTE);
+        storage.log().flush();
+        Files.createDirectories(member("v3/store-1"));
+        return storage;
+    }
+
+    private static Snapshot snapshot(Storage storage, long index) throws IOException {
+        SnapshotMeta.Group group = new SnapshotMeta.Group(0, List.of(7L), List.of(7L));
+        return storage.save(new SnapshotMeta(index, 1, group), out -> out.write(new byte[100]));
+    }
+
+    private Storage open() {
+        return Storage.open(files(), new FileDisk(), new SegmentSizes(4096, 8192), Retention.DEFAULT);
+    }
+
+    private DataDir files() {
+        return DataDir.open(root.resolve("data"), walDir, IDENTITY);
+    }
+
+    private Path member(String name) {
+        return root.resolve("data/member").resolve(name);
+    }
+
+    private Path segment(int sequence) {
+        return (walDir == null ? member("wal") : walDir).resolve(WriteAheadLog.segmentName(sequence));
+    }
+
+    private static void flip(Path file, int offset) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[offset] ^= 1;
+        Files.write(file, bytes);
+    }
+}
