@@ -121,6 +121,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="MembersDiverged",reason="history"}', value: 1}
 
+  - name: damage that is repaired at once, and damage that stays
+    interval: 1m
+    input_series:
+      - {series: 'muster_data_damaged{job="muster",instance="a"}', values: 0 1 0x10}
+      - {series: 'muster_data_damaged{job="muster",instance="b"}', values: 0 1x11}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="DataDamaged",instance="b"}', value: 1}
+
   - name: v3 data that approaches the quota, raises an alarm and is compacted
     interval: 1m
     input_series:

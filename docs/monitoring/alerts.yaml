@@ -40,6 +40,13 @@ groups:
         annotations:
           summary: "Members of {{ $labels.job }} differ in their {{ $labels.reason }}"
           action: "Run etcdctl doctor to find the member. Stop it, and start it with --join and an empty data directory."
+      - alert: DataDamaged
+        expr: muster_data_damaged == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged file that no quorum has repaired"
+          action: "Run etcdctl doctor. Start the missing members, or run etcdctl recover --salvage on a single member."
       - alert: WritesRefused
         expr: muster_writes_refused == 1
         labels: {severity: critical}

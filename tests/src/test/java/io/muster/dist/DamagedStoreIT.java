@@ -2,7 +2,6 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
@@ -12,6 +11,7 @@ import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.v3.DefragmentRequest;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
+import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A member that serves only v3, and one of whose RocksDB files is damaged.
 class DamagedStoreIT {
     @Test
-    void snapshotIsCutOffAndEveryReaderStopsTheMember(@TempDir Path data) throws Exception {
+    void snapshotIsCutOffAndTheMemberReportsTheDamage(@TempDir Path data) throws Exception {
         List<String> server = List.of(Image.current().program("etcd").toString(), "--enable-v2=false");
         try (StaticCluster cluster = StaticCluster.start(server, data, 1);
                 V3Channel channel = V3Channel.plain(cluster.clientUrl(0), Duration.ofMinutes(1))) {
@@ -38,13 +38,11 @@ class DamagedStoreIT {
             cluster.process(0).stop(Duration.ofMinutes(1));
             damageLargestFile(data.resolve("member0/member/v3"));
             cluster.restart(0);
-            cluster.awaitHealthy();
+            Eventually.await(
+                    "a leader",
+                    () -> cluster.client(0).get("/health?exclude=CORRUPT").ok());
 
             assertEquals(18, Command.run(data, download).exitCode(), "curl's code for a partial transfer");
-            assertNotEquals(0, cluster.process(0).exitCode(Duration.ofMinutes(1)));
-
-            cluster.restart(0);
-            cluster.awaitHealthy();
             try (V3Channel again = V3Channel.plain(cluster.clientUrl(0), Duration.ofMinutes(1))) {
                 var all = RangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8("k"))
@@ -52,9 +50,9 @@ class DamagedStoreIT {
                 assertInstanceOf(
                         V3Channel.Reply.Status.class, again.call(all.build()).join());
             }
-            assertNotEquals(0, cluster.process(0).exitCode(Duration.ofMinutes(1)));
+            assertEquals(503, cluster.client(0).get("/health").status());
             assertTrue(
-                    cluster.process(0).output().contains("replace this member"),
+                    cluster.process(0).output().contains("etcdctl recover --salvage"),
                     cluster.process(0).output());
         }
     }

@@ -39,7 +39,9 @@ public final class LogWalk {
 
     /// Continues through an index, and returns the v2 state there.
     public StoreImage through(long last, Consumer<V3Entry> v3) throws IOException {
-        for (LogRecord.Entry entry = log.after(index); entry != null && entry.index() <= last; entry = log.after(index)) {
+        for (LogRecord.Entry entry = log.after(index);
+                entry != null && entry.index() <= last;
+                entry = log.after(index)) {
             index = entry.index();
             if (Operation.decode(entry.payload()) instanceof Operation.Batch batch) {
                 V3Entry part = splitter.apply(index, new Entry(batch.time(), batch.takeCommands()))

@@ -246,6 +246,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public boolean awaitsRepair(long other) {
+        return parts.repairs.grants.isWaiting(other);
+    }
+
+    @Override
     public AppendStats appends() {
         return parts.appends.stats();
     }

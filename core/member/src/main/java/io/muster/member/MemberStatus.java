@@ -70,4 +70,9 @@ public interface MemberStatus {
 
     /// How appends between this member and the others went so far.
     AppendStats appends();
+
+    /// Whether another member only waits for its repair. It then counts as disconnected, but reports its figures.
+    default boolean awaitsRepair(long member) {
+        return false;
+    }
 }

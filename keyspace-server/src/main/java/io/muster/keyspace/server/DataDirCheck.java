@@ -7,9 +7,11 @@ import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.member.VersionGuard;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.member.repair.RepairWait;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.offline.etcd.Takeover;
 import io.muster.offline.etcd.V04Takeover;
+import io.muster.storage.DamagedData;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.UnusableDataDir;
@@ -38,8 +40,17 @@ record DataDirCheck(String action, List<String> warnings, boolean servesV2) {
 
     private static DataDirCheck check(ServerConfig config) throws StartFailure, IOException {
         Path dataDir = config.dataDir();
-        DataDir.check(dataDir, config.data().walDir());
         List<String> warnings = new ArrayList<>();
+        try {
+            DataDir.check(dataDir, config.data().walDir());
+        } catch (DamagedData e) {
+            RepairWait.requirePeers(
+                    e.finding(),
+                    DataDir.inspect(dataDir).orElseThrow(),
+                    DataDir.inspectHistory(dataDir),
+                    config.data());
+            warnings.add(e.finding() + "; a start waits until the other members grant its repair");
+        }
         List<EtcdOrigin> origin = new ArrayList<>();
         Optional<Takeover.Preview> takeover = Takeover.preview(
                 config.data(),

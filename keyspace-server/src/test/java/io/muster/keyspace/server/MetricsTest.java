@@ -159,6 +159,7 @@ class MetricsTest {
                 muster_data_confirmed_index gauge
                 muster_disk_free_bytes gauge
                 muster_disk_wait_seconds gauge
+                muster_data_damaged gauge
                 muster_diverged_members gauge
                 muster_limit gauge
                 muster_limit_refused_total counter

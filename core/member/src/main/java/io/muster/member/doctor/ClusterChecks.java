@@ -70,6 +70,7 @@ final class ClusterChecks {
         List<String> slow = voters.stream()
                 .filter(each -> each.figures() != null
                         && !each.figures().trouble().isEmpty()
+                        && !each.figures().damaged()
                         && !each.vitals().map(Vitals::refusesWrites).orElse(false))
                 .map(Observed::label)
                 .toList();

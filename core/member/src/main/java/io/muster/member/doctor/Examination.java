@@ -65,9 +65,10 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
 
     private static CompletableFuture<Observed> observe(MemberStores member, MemberInfo other) {
         long asked = millis();
-        return other.id() == member.id() || member.isConnected(other.id())
+        boolean connected = other.id() == member.id() || member.isConnected(other.id());
+        return connected || member.awaitsRepair(other.id())
                 ? member.figures(other)
-                        .thenApply(figures -> new Observed(other, true, figures.orElse(null), asked, millis()))
+                        .thenApply(figures -> new Observed(other, connected, figures.orElse(null), asked, millis()))
                 : CompletableFuture.completedFuture(new Observed(other, false, null, asked, asked));
     }
 

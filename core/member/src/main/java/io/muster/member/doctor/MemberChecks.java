@@ -4,6 +4,7 @@ import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.doctor.Examination.Observed;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
+import io.muster.member.repair.RepairAdvice;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,6 +30,10 @@ final class MemberChecks {
 
     static List<Problem> of(Examination cluster, Observed member) {
         MemberChecks checks = new MemberChecks(cluster, member);
+        if (member.figures() != null && member.figures().damaged()) {
+            checks.error("damaged", "has a damaged file: " + member.figures().trouble(), RepairAdvice.WHILE_RUNNING);
+            return checks.found;
+        }
         checks.presence();
         if (member.figures() != null) {
             checks.progress(member.figures());

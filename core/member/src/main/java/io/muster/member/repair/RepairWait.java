@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -70,14 +71,9 @@ public final class RepairWait implements AutoCloseable {
         this.setup = setup;
         this.need = need;
         this.identity = setup.files.addresses().applyTo(setup.files.identity());
-        long history = setup.files.history().map(History::id).orElse(0L);
-        if (identity.members().size() == 1) {
-            throw new UnusableDataDir(need.finding() + "; " + RepairAdvice.withoutPeers(setup.data));
-        }
-        if (history == 0 || identity.clusterVersion() < RepairGrant.CLUSTER_VERSION) {
-            throw new UnusableDataDir(need.finding() + "; " + RepairAdvice.withoutGrant(setup.data));
-        }
-        this.request = new RepairFrame(false, history, setup.scheduler.random() | 1);
+        Optional<History> history = setup.files.history();
+        requirePeers(need.finding(), identity, history, setup.data);
+        this.request = new RepairFrame(false, history.orElseThrow().id(), setup.scheduler.random() | 1);
         this.begunNanos = setup.scheduler.nanoTime();
         this.loop = setup.scheduler.newLoop("repair", done::completeExceptionally);
         identity.members().stream()
@@ -93,6 +89,19 @@ public final class RepairWait implements AutoCloseable {
         LOG.error("{}; asking the other members to grant its repair", need.finding());
         loop.repeat(this::ask, RepairContext.requestPause(setup.election));
         loop.start();
+    }
+
+    /// Checks that a member has peers that could grant its repair.
+    ///
+    /// @throws UnusableDataDir with the finding and the remedy
+    public static void requirePeers(
+            String finding, MemberIdentity identity, Optional<History> history, DataSettings data) {
+        if (identity.members().size() == 1) {
+            throw new UnusableDataDir(finding + "; " + RepairAdvice.withoutPeers(data));
+        }
+        if (history.filter(History::hasId).isEmpty() || identity.clusterVersion() < RepairGrant.CLUSTER_VERSION) {
+            throw new UnusableDataDir(finding + "; " + RepairAdvice.withoutGrant(data));
+        }
     }
 
     /// Completes when the member may start: to fetch a fresh copy, or on its old files if they are usable and no grant
