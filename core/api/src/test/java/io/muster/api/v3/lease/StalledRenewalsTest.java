@@ -23,10 +23,14 @@ class StalledRenewalsTest {
 
         tick(3);
         assertEquals(V3Error.TIMEOUT.result(), outcome.getNow(Result.of("pending")));
+
+        CompletableFuture<Result<String>> repeated = renewals.watch(1, new CompletableFuture<>());
+        tick(4);
+        assertTrue(repeated.isDone(), "the client's balancer may choose the same member again");
     }
 
     @Test
-    void aClientThatComesBackGetsTheLateResponse() {
+    void aClientThatComesBackAfterTheStallGetsTheLateResponse() {
         var _ = renewals.watch(1, new CompletableFuture<Result<String>>());
         tick(3);
         tick(0);
@@ -45,6 +49,7 @@ class StalledRenewalsTest {
     }
 
     private void tick(int stalledSeconds) {
+        millis += Math.max(0, 1000L * stalledSeconds - stall.toMillis());
         stall = Duration.ofSeconds(stalledSeconds);
         renewals.tick();
     }
