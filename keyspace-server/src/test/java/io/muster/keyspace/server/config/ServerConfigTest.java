@@ -9,6 +9,7 @@ import io.muster.api.Dialect;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.member.ReconfigCheck;
 import io.muster.member.health.CheckSettings;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -38,6 +39,15 @@ class ServerConfigTest {
         assertEquals(Duration.ofSeconds(1), config.raft().election());
         assertEquals(10_000, config.raft().snapshotCount());
         assertEquals(List.of(), config.logging().warnings());
+    }
+
+    @Test
+    void onlyV3ChangesAreCheckedUnlessTheFlagIsGiven() throws StartFailure {
+        assertEquals(ReconfigCheck.V3_ONLY, parse().raft().reconfigCheck());
+        assertEquals(ReconfigCheck.ALL, parse("--strict-reconfig-check").raft().reconfigCheck());
+        assertEquals(
+                ReconfigCheck.NONE,
+                parse("--strict-reconfig-check=false").raft().reconfigCheck());
     }
 
     @Test
