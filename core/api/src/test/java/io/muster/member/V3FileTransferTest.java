@@ -32,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +53,11 @@ class V3FileTransferTest {
     private final Map<String, Consumer<Object[]>> before = new ConcurrentHashMap<>();
     private final AtomicLong appended = new AtomicLong();
     private volatile long isolateAfter = Long.MAX_VALUE;
+
+    @BeforeEach
+    void open() {
+        cluster = TestCluster.startAtFirstVersion(root, 1, SNAPSHOT_COUNT);
+    }
 
     @AfterEach
     void close() {
@@ -163,18 +169,21 @@ class V3FileTransferTest {
 
     @Test
     void filesOfAnEarlierProcessAreDeletedOnceTheLogContinues() throws IOException {
-        cluster = TestCluster.startStable(root, 1, SNAPSHOT_COUNT);
-        put(cluster.member(1), "k", "1");
-        cluster.stop(1);
-        Files.createFile(Files.createDirectory(v3(1).resolve("incoming-9-1")).resolve("CURRENT"));
-        cluster.startMember(1);
-        put(cluster.member(1), "k", "2");
-        assertEquals(List.of("store-1"), directories(1));
+        start(ClusterRecord.LATEST_VERSION, SMALL_VALUES);
+        cluster.startMember(2);
+        assertJoins();
+        cluster.stop(2);
+        Files.createFile(Files.createDirectory(v3(2).resolve("incoming-9-1")).resolve("CURRENT"));
+        cluster.startMember(2);
+        assertEquals(fingerprint(cluster.member(1)), fingerprint(cluster.member(2)));
+        put(cluster.member(2), "k", "2");
+        assertEquals(List.of("store-2"), directories(2));
     }
 
     @Test
     void aStoreThatHasAllEntriesOfTheCheckpointIsFlushedInsteadOfReplaced() {
-        cluster = TestCluster.startStable(root, 3, 10 * SNAPSHOT_COUNT);
+        cluster.close();
+        cluster = TestCluster.startStable(root.resolve("three"), 3, 10 * SNAPSHOT_COUNT);
         long leader = cluster.awaitLeader();
         long lagging = cluster.awaitFollower();
         MemoryV3Disk disk = new MemoryV3Disk();
@@ -198,7 +207,6 @@ class V3FileTransferTest {
     }
 
     private void start(int version, int valueBytes) {
-        cluster = TestCluster.startAtFirstVersion(root, 1, SNAPSHOT_COUNT);
         cluster.stop(1);
         for (long id = 1; id <= 2; id++) {
             cluster.limitVersion(id, version);

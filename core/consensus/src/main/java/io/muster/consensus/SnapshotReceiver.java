@@ -5,6 +5,7 @@ import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.RaftMessage;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotMeta;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +100,7 @@ final class SnapshotReceiver {
     }
 
     private void write(InstallSnapshotRequest request) {
-        SnapshotChunk chunk = request.getSnapshotChunk();
+        SnapshotChunk chunk = chunkOf(request);
         int part = chunk.getSnapshotChunkIndex();
         busy = true;
         installing = part == chunk.getSnapshotChunkCount() - 1;
@@ -111,6 +112,10 @@ final class SnapshotReceiver {
             wanted = Wanted.of(request, part + 1);
             respond();
         }
+    }
+
+    private static SnapshotChunk chunkOf(InstallSnapshotRequest request) {
+        return Objects.requireNonNull(request.getSnapshotChunk());
     }
 
     /// Whether the part that comes `distance` parts after this one belongs to a checkpoint.
@@ -164,12 +169,12 @@ final class SnapshotReceiver {
         switch (progress) {
             case IncomingSnapshot.Wants(int part) -> {
                 idle(Wanted.of(request, part));
-                if (part == request.getSnapshotChunk().getSnapshotChunkIndex() + 1) {
+                if (part == chunkOf(request).getSnapshotChunkIndex() + 1) {
                     inSequence = wanted;
                 }
                 if (next != null
                         && next.getTerm() == node.term()
-                        && Wanted.of(next, next.getSnapshotChunk().getSnapshotChunkIndex())
+                        && Wanted.of(next, chunkOf(next).getSnapshotChunkIndex())
                                 .equals(wanted)) {
                     write(next);
                 } else {

@@ -133,7 +133,8 @@ public final class StoreRescue {
     /// Returns whether some were lost, and leaves those in `used`.
     private boolean copyLeases(StoreLoader loader, Set<Long> used) {
         List<Mutation> readable = new ArrayList<>();
-        boolean whole = rows.forEach(Table.LEASES, row -> {
+        boolean whole = rows
+                .forEach(Table.LEASES, row -> {
                     if (!Leases.isAttachment(row.key())) {
                         readable.add(new Mutation(Table.LEASES, row.key(), row.value()));
                     }

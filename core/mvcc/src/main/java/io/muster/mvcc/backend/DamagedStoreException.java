@@ -21,9 +21,7 @@ public final class DamagedStoreException extends UncheckedIOException {
 
     /// For rows that pass their checksums, but are malformed or contradict each other.
     public static DamagedStoreException ofRows(String problem, @Nullable Exception cause) {
-        return new DamagedStoreException(new Damage(
-                "the v3 store is damaged (" + problem + ")" + REMEDY,
-                cause));
+        return new DamagedStoreException(new Damage("the v3 store is damaged (" + problem + ")" + REMEDY, cause));
     }
 
     /// The message without the remedy.

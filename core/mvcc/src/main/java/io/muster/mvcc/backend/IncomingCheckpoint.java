@@ -5,6 +5,8 @@ public interface IncomingCheckpoint {
     /// The number of bytes so far, including those that were durable before a restart.
     long length();
 
+    /// Adds the next bytes.
+    ///
     /// @throws DamagedStoreException if the bytes are not those of a checkpoint
     void append(byte[] bytes, int offset, int count);
 

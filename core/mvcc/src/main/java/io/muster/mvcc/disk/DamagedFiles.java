@@ -105,8 +105,8 @@ public final class DamagedFiles implements TableReader, AutoCloseable {
         ByteBuffer footer = ByteBuffer.allocate(FileCheck.BLOB_FOOTER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
         footer.putInt(FileCheck.BLOB_MAGIC).putInt(28, FileCheck.checksum(footer.array(), 28));
         try (RandomAccessFile file = new RandomAccessFile(blob.toFile(), "rw")) {
-            file.write(FileCheck.blobHeader(RebuiltManifest.familyId(Table.VALUES))
-                    .array());
+            file.write(
+                    FileCheck.blobHeader(RebuiltManifest.familyId(Table.VALUES)).array());
             file.seek(file.length());
             file.write(footer.array());
         }

@@ -52,14 +52,18 @@ final class RebuiltManifest {
         edits.add(new Edit().numbers(LOG_NUMBER, 0, NEXT_FILE_NUMBER, 1_000_000_000, LAST_SEQUENCE, HIGHEST_SEQUENCE));
         for (Table table : Table.values()) {
             byte[] name = table.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
-            edits.add(new Edit().numbers(FAMILY, familyId(table), ADD_FAMILY).string(name).numbers(LOG_NUMBER, 0));
+            edits.add(new Edit()
+                    .numbers(FAMILY, familyId(table), ADD_FAMILY)
+                    .string(name)
+                    .numbers(LOG_NUMBER, 0));
         }
         for (Path blob : blobs) {
             // Its values and bytes, which only have to exceed the garbage; no checksum, and no further fields.
             edits.add(new Edit().numbers(FAMILY, familyId(Table.VALUES), NEW_BLOB_FILE, number(blob), 1, 1, 0, 0, 0));
         }
         // RocksDB ignores blob files that are older than all that a table file names.
-        long oldestBlob = blobs.stream().mapToLong(RebuiltManifest::number).min().orElse(0);
+        long oldestBlob =
+                blobs.stream().mapToLong(RebuiltManifest::number).min().orElse(0);
         for (Path file : tables) {
             long family = familyOf(file);
             if (family > 0) {
@@ -88,7 +92,8 @@ final class RebuiltManifest {
         // The file's number stands for its lowest and highest sequence number.
         edit.string(smallest).string(largest).numbers(number(file), number(file));
         if (oldestBlob > 0) {
-            edit.numbers(OLDEST_BLOB_FILE).string(new Edit().numbers(oldestBlob).bytes.toByteArray());
+            edit.numbers(OLDEST_BLOB_FILE)
+                    .string(new Edit().numbers(oldestBlob).bytes.toByteArray());
         }
         add(edit.numbers(END_OF_FILE_FIELDS));
     }

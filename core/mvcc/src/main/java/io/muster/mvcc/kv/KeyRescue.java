@@ -45,7 +45,8 @@ public final class KeyRescue {
     }
 
     public void run() {
-        List<Gap> gaps = rows.forEach(Table.LATEST, row -> put(Version.read(ByteString.copyFrom(row.key()), row.value())));
+        List<Gap> gaps =
+                rows.forEach(Table.LATEST, row -> put(Version.read(ByteString.copyFrom(row.key()), row.value())));
         List<Gap> changeGaps = rows.forEach(
                 Table.REVISIONS,
                 row -> revision = Math.max(revision, ByteBuffer.wrap(row.key()).getLong()));
@@ -54,7 +55,9 @@ public final class KeyRescue {
         }
         unknown = changeGaps.isEmpty() ? List.of() : gaps;
         // A change before this one may have been replaced by an unreadable change.
-        Gap doubtful = changeGaps.isEmpty() ? null : new Gap(new byte[0], changeGaps.getLast().before());
+        Gap doubtful = changeGaps.isEmpty()
+                ? null
+                : new Gap(new byte[0], changeGaps.getLast().before());
         var _ = rows.forEach(Table.REVISIONS, row -> {
             Change change = Change.read(row);
             byte[] key = change.key().toByteArray();
