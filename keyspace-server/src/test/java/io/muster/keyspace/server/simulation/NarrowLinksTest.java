@@ -85,10 +85,10 @@ class NarrowLinksTest {
 
     @Test
     void aFollowerLearnsOfACommitWhileTheNextEntryArrives() {
-        CompletableFuture<Outcome> first = write(followers().getFirst(), 500);
-        pass(700);
+        CompletableFuture<Outcome> first = write(followers().getFirst(), 100);
+        pass(150);
         var _ = write(leader(), 5_000);
-        assertSucceedsWithin(900, first);
+        assertSucceedsWithin(500, first);
     }
 
     @Test
