@@ -292,7 +292,7 @@ final class DamagedMember {
         String report = damage + "\n" + String.join("\n", losses.lines());
         Map<String, String> found = new TreeMap<>();
         boolean auth = readInto(found);
-        assertTrue(auth || report.contains("DISABLED for v3"), report);
+        assertTrue(auth || report.contains("disabled for v3"), report);
         TreeSet<String> differing = new TreeSet<>(written.keySet());
         differing.addAll(found.keySet());
         differing.removeIf(key -> Objects.equals(written.get(key), found.get(key)));

@@ -11,9 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Read;
 import io.muster.member.DamagedMember.Outcome;
+import io.muster.offline.Backup;
+import io.muster.offline.NewCluster;
 import io.muster.offline.QuorumRecovery;
 import io.muster.storage.Directories;
 import io.muster.storage.SnapshotContent;
+import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -69,6 +72,22 @@ class SalvageTest {
         }
 
         assertEquals(before, member.checksums());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".blob", ".log"})
+    void aBackupNamesTheOriginalFileAndTheSalvage(String kind, @TempDir Path target) throws IOException {
+        member.flipIn(
+                kind,
+                kind.equals(".log") ? "late value 1" : member.v3Value("large3").substring(100, 120));
+
+        var refusal = assertThrows(
+                UnusableDataDir.class,
+                () -> Backup.copy(member.dataDir, null, target, _ -> {}, (backup, v3) -> NewCluster.alone(backup)
+                        .begin(target, null, backup.image(), v3)));
+
+        String message = String.valueOf(refusal.getMessage());
+        assertTrue(message.contains(member.dataDir + "/member/") && message.endsWith("recover --salvage"), message);
     }
 
     @Test
@@ -187,7 +206,7 @@ class SalvageTest {
         assertEquals(List.of(), outcome.differing());
         if (table.equals("auth")) {
             outcome.assertLists("v3 users and roles, except the users []");
-            outcome.assertLists("DISABLED for v3");
+            outcome.assertLists("disabled for v3");
         } else if (table.equals("leases")) {
             outcome.assertLists("the TTL of v3 lease 7");
         } else {

@@ -156,6 +156,35 @@ class DocumentedRecoveryIT {
     }
 
     @Test
+    void salvagesADamagedMember() throws IOException {
+        List<String> steps = printed("Salvage a damaged member");
+        String walDir = " --wal-dir m1-wal";
+        m1.settings.put("ETCD_WAL_DIR", directory.resolve("m1-wal").toString());
+        cluster.bootstrap("etcd");
+        m1.type("etcdctl --endpoints " + m1.clientUrl() + " put doomed precious");
+        all.forEach(RunbookMachine::kill);
+        m1.type("LC_ALL=C sed -i s/precious/qrecious/ m1-wal/*.log");
+
+        String files = m1.type("find m1 m1-wal -type f | sort | xargs cksum");
+        m1.assertFails(steps.get(1), "use the previous --wal-dir");
+        m1.assertFails(printed("Recover from quorum loss").get(1) + walDir, ".log is damaged at offset");
+        Command listed = m1.run(steps.get(0) + walDir);
+        assertEquals(6, listed.exitCode(), listed::toString);
+        assertTrue(listed.output().contains("write of v3 key \"doomed\""), listed::toString);
+        assertEquals(files, m1.type("find m1 m1-wal -type f | sort | xargs cksum"));
+        Command salvaged = m1.run(steps.get(1) + walDir);
+        assertEquals(6, salvaged.exitCode(), salvaged::toString);
+        m1.type("grep -q qrecious m1-wal/backup-*/*.log");
+
+        m1.start("etcd");
+        cluster.assertIntact(List.of(m1));
+        m1.type("etcdctl --endpoints " + m1.clientUrl() + " snapshot save salvaged.db");
+        m2.loseDisk();
+        m2.start("etcd --join " + m1.clientUrl());
+        cluster.assertIntact(List.of(m1, m2));
+    }
+
+    @Test
     void reportsALostMajorityThatRunsBesideTheRecoveredCluster() throws IOException {
         cluster.bootstrap("etcd");
         all.forEach(RunbookMachine::kill);

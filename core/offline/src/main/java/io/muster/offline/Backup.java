@@ -7,9 +7,11 @@ import io.muster.keyspace.store.Tree;
 import io.muster.keyspace.wire.V3Dump;
 import io.muster.member.StoredState;
 import io.muster.member.cluster.MachineConfig;
+import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.offline.etcd.EtcdContent;
 import io.muster.offline.etcd.EtcdOrigin;
 import io.muster.offline.etcd.Takeover;
+import io.muster.storage.DamagedData;
 import io.muster.storage.DataDir;
 import io.muster.storage.DataDirCopy;
 import io.muster.storage.DataSettings;
@@ -18,6 +20,7 @@ import io.muster.storage.Retention;
 import io.muster.storage.Scratch;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// @param origin the etcd that the data comes from
 public record Backup(MemberInfo member, StoreImage image, Optional<String> v3Warning, Optional<EtcdOrigin> origin) {
     private static final int TRIES = 5;
+    private static final String SALVAGE =
+            "; back up another member. If this is the last copy, stop the member and run etcdctl recover --salvage";
 
     // a file that every directory of that system has
     private static final Map<String, String> OTHERS = Map.of("version-2", "ZooKeeper", "raft/raft.db", "Consul");
@@ -111,9 +116,16 @@ public record Backup(MemberInfo member, StoreImage image, Optional<String> v3War
                     }
                 });
                 return taken.getLast();
-            } catch (IOException | UnusableDataDir e) {
+            } catch (IOException | UnusableDataDir | UncheckedIOException e) {
                 // a running member may have changed its files during the copy
                 if (left == 1 || !taken.isEmpty()) {
+                    Optional<String> finding = e instanceof DamagedData damaged
+                            ? Optional.of(damaged.finding())
+                            : DamagedStoreException.behind(e).map(DamagedStoreException::finding);
+                    if (finding.isPresent()) {
+                        throw DataDirCopy.aboutOriginal(
+                                new UnusableDataDir(finding.get() + SALVAGE, e), dataDir, walDir, copy.directory());
+                    }
                     if (e instanceof UnusableDataDir damage) {
                         throw DataDirCopy.aboutOriginal(damage, dataDir, walDir, copy.directory());
                     }

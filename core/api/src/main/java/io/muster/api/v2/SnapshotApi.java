@@ -91,13 +91,15 @@ final class SnapshotApi {
                     .getEndPoint()
                     .close();
         }
+        Optional<DamagedStoreException> damage = DamagedStoreException.behind(cause);
         if (member.v3InUse().isDone()) {
-            DamagedStoreException.behind(cause).ifPresent(member.v3()::damaged);
+            damage.ifPresent(member.v3()::damaged);
         }
-        if (!(cause instanceof NotAgreed) || context.res().isCommitted()) {
+        if ((damage.isEmpty() && !(cause instanceof NotAgreed)) || context.res().isCommitted()) {
             throw cause instanceof RuntimeException known ? known : new IllegalStateException(cause);
         }
-        Routes.message(context, 503, String.valueOf(cause.getMessage()));
+        Routes.message(
+                context, 503, String.valueOf(damage.isPresent() ? damage.get().getMessage() : cause.getMessage()));
     }
 
     private static final class NotAgreed extends RuntimeException {

@@ -72,8 +72,8 @@ public final class Salvage {
         dropped.list(DroppedEntries.Api.V2, v2Kept);
         dropped.list(DroppedEntries.Api.V3, v3.kept());
         if (report.hasLoss()) {
-            report.doubtful("authentication is now " + (image.access().enabled() ? "enabled" : "DISABLED")
-                    + " for v2, and " + (v3.state().auth().enabled() ? "enabled" : "DISABLED") + " for v3");
+            report.doubtful("authentication is " + (image.access().enabled() ? "enabled" : "disabled") + " for v2, and "
+                    + (v3.state().auth().enabled() ? "enabled" : "disabled") + " for v3");
         }
     }
 

@@ -125,7 +125,9 @@ final class SnapshotStream implements V3Requests<SnapshotRequest> {
             responses.fail(STALLED);
         } catch (DamagedStoreException e) {
             context.log().damaged(e);
-            responses.fail(V3Context.DAMAGED);
+            responses.fail(new V3Error(
+                    V3Context.DAMAGED.code(),
+                    V3Context.DAMAGED.text() + ". If it has the last copy, stop it and run etcdctl recover --salvage"));
         } catch (BackendClosedException e) {
             responses.fail(V3Context.STORE_CLOSED);
         } catch (RuntimeException e) {
