@@ -22,6 +22,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -190,6 +191,17 @@ class SalvageTest {
 
         assertEquals(List.of(), outcome.differing());
         assertEquals(kind.equals("MANIFEST"), outcome.hasLoss());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30, 55, 80})
+    void aManifestThatHasLostItsEndHidesNoNewerFile(int percent) throws IOException {
+        member.pruneLog();
+        Path manifest = member.files("MANIFEST").getFirst();
+        byte[] content = Files.readAllBytes(manifest);
+        Files.write(manifest, Arrays.copyOf(content, content.length * percent / 100));
+
+        assertEquals(List.of(), member.salvage().differing());
     }
 
     /// One table after the other. Only the values exist once.

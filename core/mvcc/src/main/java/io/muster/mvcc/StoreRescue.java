@@ -73,11 +73,6 @@ public final class StoreRescue {
         return state == null ? -1 : state.appliedIndex();
     }
 
-    /// Whether the store is known to lack an entry.
-    public boolean isBefore(long index) {
-        return state == null ? index > 0 && isEmpty() : state.appliedIndex() < index;
-    }
-
     /// Whether it has neither readable nor unreadable rows.
     public boolean isEmpty() {
         for (Table table : Table.values()) {

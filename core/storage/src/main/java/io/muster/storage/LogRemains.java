@@ -175,7 +175,9 @@ public final class LogRemains {
             next += 8;
         }
         boolean toTheEnd = next >= used;
-        int stop = toTheEnd ? Math.max(durable, isStrayBits(segment, start, used) ? start : used) : next;
+        // The last record may end with zeros.
+        int dataEnd = isStrayBits(segment, start, used) ? start : Math.max(used, fits ? (int) claimedEnd : 0);
+        int stop = toTheEnd ? Math.max(durable, dataEnd) : next;
         int size = stop - start - (start == 0 ? HEAD : 0);
         if (size >= SMALLEST_ENTRY && hasHeader) {
             hidesOneEntry = fits && stop <= claimedEnd;

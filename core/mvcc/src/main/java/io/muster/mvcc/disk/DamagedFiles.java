@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,22 @@ public final class DamagedFiles implements TableReader, AutoCloseable {
         } catch (DamagedStoreException _) {
             ignoreManifest();
         }
+        // A MANIFEST that has lost its end lists the inputs of a compaction, and not its outputs.
+        if (hasUnlistedTables() && !listedTables().stream().allMatch(name -> Files.exists(found.resolve(name)))) {
+            ignoreManifest();
+        }
+    }
+
+    /// Whether the MANIFEST lacks table files. It has then lost its end, or the member stopped while it wrote them.
+    public boolean hasUnlistedTables() throws IOException {
+        Set<String> listed = listedTables();
+        return directory != null
+                && files(directory, "\\d+\\.sst").stream()
+                        .anyMatch(file -> !listed.contains(String.valueOf(file.getFileName())));
+    }
+
+    private Set<String> listedTables() {
+        return database == null ? Set.of() : database.liveFiles().tables().keySet();
     }
 
     /// Reads all files in the directory instead of those that the MANIFEST lists. Nothing then shows that a file is

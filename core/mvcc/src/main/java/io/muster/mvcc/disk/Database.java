@@ -198,7 +198,7 @@ final class Database implements Backend {
         new Verification(directory, this::liveFiles, familyId(Table.VALUES), whileOpen).run();
     }
 
-    private Verification.Live liveFiles() {
+    Verification.Live liveFiles() {
         return guard.call(() -> Verification.Live.of(db, writing));
     }
 

@@ -87,7 +87,7 @@ final class V3Salvage {
         }
         try (DamagedFiles files = new DamagedFiles(copy)) {
             StoreRescue rescue = new StoreRescue(files);
-            if (rescue.isBefore(flushedIndex())) {
+            if (rescue.appliedIndex() < flushedIndex() && files.hasUnlistedTables()) {
                 // The MANIFEST may have lost its end.
                 files.ignoreManifest();
                 rescue = new StoreRescue(files);
