@@ -79,6 +79,7 @@ final class RollCall {
                 judge,
                 new CompletableFuture<>());
         calls.put(scheduler.random(), call);
+        engine.execute(this::tick);
         return call.result();
     }
 
