@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 public interface FrameReceiver {
     /// Handles a frame. The frames of one member arrive one at a time and in the order they were sent, though
     /// some may be missing. Those of [PeerLinks#sendUrgent] may arrive earlier, on another thread. Must not
-    // block.
+    /// block.
     ///
     /// @param from the id of the sender, from its hello
     /// @param frame valid during the call only
