@@ -200,6 +200,11 @@ class DocumentedRecoveryIT {
                 Duration.ofMinutes(1),
                 () -> m1.run("etcdctl --endpoints " + m1.clientUrl() + " doctor"),
                 done -> done.exitCode() != 0 && done.output().contains("a second cluster"));
+        Eventually.await(
+                "the fence",
+                Duration.ofMinutes(1),
+                () -> m2.run("etcdctl --endpoints " + m2.clientUrl() + " doctor"),
+                done -> done.exitCode() != 0 && done.output().contains("this side of the cluster refuses writes"));
         cluster.assertIntact(List.of(m1));
     }
 
