@@ -68,7 +68,8 @@ class AdmissionIT extends AdmissionFixture {
     @Test
     void fewRoutesTakeInputFromAnyone() {
         assertEquals(
-                Set.of("client /log-in", "discovery /new", "grpc /etcdserverpb.Auth/Authenticate"),
+                // Whoever reaches the peer port can also open a link as a member; peer certificates protect both.
+                Set.of("client /log-in", "discovery /new", "peer /muster/side", "grpc /etcdserverpb.Auth/Authenticate"),
                 Stream.concat(http.stream(), grpc.stream())
                         .filter(each -> Set.of(Audience.ANYONE, Audience.ANYONE_IDENTIFIED)
                                 .contains(each.route().audience()))
