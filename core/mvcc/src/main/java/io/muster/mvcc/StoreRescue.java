@@ -32,6 +32,8 @@ public final class StoreRescue {
     /// The TTL of a lease that is unreadable. A client that still renews it keeps its keys.
     public static final long SUBSTITUTE_TTL = 600;
 
+    /// The new store, and what it lacks.
+    ///
     /// @param lostKeys those with a known version are in the store, with the placeholder as their value
     /// @param unknownKeys the ranges in which even the names of keys may be lost
     /// @param expectedKeys how many keys the damaged store had; -1 if that, its alarms and its index are unreadable

@@ -41,9 +41,8 @@ public interface Backend extends TableReader, AutoCloseable {
     /// no file from being deleted, except the one that it is reading. May be called from any thread, but not while
     /// another process writes the store.
     ///
-    /// @param afterBytes gets the size of each piece that was read, at most 1 MiB. No lock is held, so it may sleep
-    // to
-    ///     limit the rate, or throw to end the pass.
+    /// @param afterBytes gets the size of each piece that was read, at most 1 MiB. No lock is held, so it may
+    ///     sleep to limit the rate, or throw to end the pass.
     /// @throws DamagedStoreException with the name of the first damaged or missing file
     /// @throws BackendClosedException if the backend is closed or replaced before the end
     default void verify(LongConsumer afterBytes) {}

@@ -120,7 +120,7 @@ public final class DamagedFiles implements TableReader, AutoCloseable {
     /// footer is appended, because the file may have lost its end.
     private static void repairFrame(Path blob) throws IOException {
         ByteBuffer footer = ByteBuffer.allocate(FileCheck.BLOB_FOOTER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        footer.putInt(FileCheck.BLOB_MAGIC).putInt(28, FileCheck.checksum(footer.array(), 28));
+        footer.putInt(FileCheck.BLOB_MAGIC).putInt(28, FileCheck.checksum(footer, 28));
         try (RandomAccessFile file = new RandomAccessFile(blob.toFile(), "rw")) {
             file.write(
                     FileCheck.blobHeader(RebuiltManifest.familyId(Table.VALUES)).array());

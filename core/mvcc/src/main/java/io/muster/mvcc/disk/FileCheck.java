@@ -58,7 +58,7 @@ final class FileCheck implements AutoCloseable {
             long start = position;
             // key length, value length, expiration, checksum of these, checksum of key and value
             ByteBuffer record = read(BLOB_RECORD_HEADER_BYTES);
-            if (checksum(record.array(), 24) != record.getInt(24)) {
+            if (checksum(record, 24) != record.getInt(24)) {
                 throw mismatch(start);
             }
             CRC32C content = new CRC32C();
@@ -70,7 +70,7 @@ final class FileCheck implements AutoCloseable {
         ByteBuffer footer = read(BLOB_FOOTER_BYTES);
         if (footer.getInt(0) != BLOB_MAGIC
                 || footer.getLong(4) != records
-                || checksum(footer.array(), 28) != footer.getInt(28)) {
+                || checksum(footer, 28) != footer.getInt(28)) {
             throw mismatch(position - BLOB_FOOTER_BYTES);
         }
         report();
@@ -115,9 +115,9 @@ final class FileCheck implements AutoCloseable {
         return header.put(CompressionType.LZ4_COMPRESSION.getValue()).clear();
     }
 
-    static int checksum(byte[] bytes, int length) {
+    static int checksum(ByteBuffer bytes, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        crc.update(bytes.slice(0, length));
         return masked(crc);
     }
 

@@ -75,7 +75,7 @@ final class RebuiltManifest {
 
     /// [Database] creates the column families in this order, after RocksDB's default one.
     static int familyId(Table table) {
-        return table.ordinal() + 1;
+        return List.of(Table.values()).indexOf(table) + 1;
     }
 
     static long number(Path file) {
