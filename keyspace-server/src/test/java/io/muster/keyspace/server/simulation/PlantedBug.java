@@ -150,7 +150,8 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
             bug(
                     "unchecked-snapshot",
                     "What a disk has spoiled of a snapshot is sent to other members.",
-                    Mutation.returns("storage.BlockChecksums", "firstDifference", -1)),
+                    Mutation.returns("storage.BlockChecksums", "firstDifference", -1),
+                    Mutation.returns("storage.SnapshotDirectory", "verifyNewest", 0)),
             bug(
                     "eager-watch",
                     "A watch that waits for a later index is told of old events.",
