@@ -142,7 +142,7 @@ class V3FileTransferTest {
     }
 
     @Test
-    void damageOnTheSenderStopsItAndIsNeverInstalled() throws IOException {
+    void damageOnTheSenderIsReportedAndNeverInstalled() throws IOException {
         start(ClusterRecord.LATEST_VERSION, SMALL_VALUES);
         Path blob;
         try (Stream<Path> files = Files.walk(v3(1))) {
@@ -158,13 +158,11 @@ class V3FileTransferTest {
             file.write(sound ^ 1);
         }
         cluster.startMember(2);
-        eventually("the sender to stop", () -> !cluster.halts().isEmpty());
-        assertEquals(List.of(2L), cluster.reachable());
-        String reason = cluster.halts().getFirst();
+        eventually("the finding", () -> !cluster.member(1).disk().damage().isEmpty());
+        String reason = cluster.member(1).disk().damage();
         assertTrue(reason.contains("is damaged (" + blob.getFileName()), reason);
         assertEquals(0, count("accept"));
-        assertEquals(List.of(), directories(2));
-        cluster.forgetHalts();
+        put(cluster.member(1), "k", "later");
     }
 
     @Test

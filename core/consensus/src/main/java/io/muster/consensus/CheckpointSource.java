@@ -3,7 +3,7 @@ package io.muster.consensus;
 import java.io.IOException;
 
 /// A checkpoint that a leader sends. For the transfer's [Worker], except [#info]. Its methods throw
-/// [SnapshotContent.Outdated] while the member stops. Any other exception, such as damage, halts the member.
+/// [SnapshotContent.Outdated] while the member stops, and after damage. Any other exception halts the member.
 public interface CheckpointSource {
     CheckpointInfo info();
 

@@ -30,7 +30,7 @@ final class OutgoingSnapshot {
 
     record Damaged(DamagedSnapshot damage, boolean newest) implements PartRead {}
 
-    /// The member is stopping.
+    /// The member is stopping, or its checkpoint is damaged.
     record Closed() implements PartRead {}
 
     OutgoingSnapshot(

@@ -195,7 +195,7 @@ final class V3Applier {
         var taken = new CompletableFuture<Optional<CheckpointSource>>();
         long id = setup.machine().scheduler().random();
         copies.incrementAndGet();
-        jobs.add(() -> taken.complete(data.checkpoints().take(mark.index(), id, this::copyReleased)));
+        jobs.add(() -> taken.complete(data.checkpoints().take(mark.index(), id, this::copyReleased, setup.damaged())));
         return taken;
     }
 

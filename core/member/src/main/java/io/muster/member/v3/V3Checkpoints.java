@@ -11,6 +11,7 @@ import io.muster.mvcc.backend.Checkpoint;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.DiskFullException;
 import io.muster.mvcc.backend.IncomingCheckpoint;
+import io.muster.storage.DamagedData;
 import io.muster.storage.OutOfSpace;
 import io.muster.storage.SnapshotContent;
 import java.io.IOException;
@@ -18,7 +19,9 @@ import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,11 +44,14 @@ public final class V3Checkpoints {
     /// Call on the thread that applies entries.
     ///
     /// @param onDeleted called when the result is deleted, or at once if it is empty
+    /// @param damaged gets damage that the transfer finds, which then sends nothing more
     /// @return empty if the disk is full, or its file system refuses the links
-    public Optional<CheckpointSource> take(long appliedIndex, long id, Runnable onDeleted) {
+    public Optional<CheckpointSource> take(
+            long appliedIndex, long id, Runnable onDeleted, Consumer<DamagedData> damaged) {
         try {
             Checkpoint files = directory.checkpoint();
-            return Optional.of(new Source(new CheckpointInfo(appliedIndex, id, files.length()), files, onDeleted));
+            return Optional.of(
+                    new Source(new CheckpointInfo(appliedIndex, id, files.length()), files, onDeleted, damaged));
         } catch (DamagedStoreException e) {
             throw e;
         } catch (UncheckedIOException e) {
@@ -153,8 +159,11 @@ public final class V3Checkpoints {
         private final CheckpointInfo info;
         private final Checkpoint files;
         private final Runnable onDeleted;
+        private final Consumer<DamagedData> damaged;
+        private @Nullable DamagedStoreException damage;
 
-        Source(CheckpointInfo info, Checkpoint files, Runnable onDeleted) {
+        Source(CheckpointInfo info, Checkpoint files, Runnable onDeleted, Consumer<DamagedData> damaged) {
+            this.damaged = damaged;
             this.info = info;
             this.files = files;
             this.onDeleted = onDeleted;
@@ -167,12 +176,25 @@ public final class V3Checkpoints {
 
         @Override
         public byte[] read(long offset, int length) throws IOException {
-            return whileOpen(() -> files.read(offset, length));
+            return whileSound(() -> files.read(offset, length));
         }
 
         @Override
         public void verify() throws IOException {
-            var _ = whileOpen(step(() -> V3Checkpoints.this.verify(files::open, info)));
+            var _ = whileSound(step(() -> V3Checkpoints.this.verify(files::open, info)));
+        }
+
+        // A stop could take the quorum, because the follower is not up to date. The leader hands over instead.
+        private <T> T whileSound(Supplier<T> work) throws SnapshotContent.Outdated {
+            if (damage == null) {
+                try {
+                    return whileOpen(work);
+                } catch (DamagedStoreException e) {
+                    damage = e;
+                    damaged.accept(V3Damage.of(e));
+                }
+            }
+            throw new SnapshotContent.Outdated(damage);
         }
 
         @Override
