@@ -9,6 +9,7 @@ import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.server.Servers.Place;
+import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
@@ -80,6 +82,10 @@ class RepairTest {
         members.get(1).close();
         members.get(2).close();
         flipValueInWal(1);
+        String checked = DataDirCheck.of(ServerConfig.parse(places.get(1).flags(), Map.of()))
+                .warnings()
+                .toString();
+        assertTrue(checked.contains("a start waits until the other members grant its repair"), checked);
         var restart = new FutureTask<>(() -> start(1));
         Thread.ofPlatform().start(restart);
         Eventually.await("doctor's finding", () -> get(0, "/muster/doctor").contains("is damaged at offset"));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import java.io.ByteArrayOutputStream;
@@ -48,6 +49,30 @@ class ClusterRecordTest {
 
         report(Map.of(1L, 3, 2L, 3));
         assertEquals(3, store.cluster().version());
+    }
+
+    @Test
+    void oneMemberAtATimeHoldsTheGrantOfARepair() {
+        report(Map.of(1L, 4, 2L, 4));
+        RepairGrant first = new RepairGrant(1, -7);
+        RepairGrant second = new RepairGrant(2, 8);
+
+        apply(new Command.BeginRepair(first));
+        apply(new Command.BeginRepair(second));
+        apply(new Command.EndRepair(new RepairGrant(1, 6)));
+        assertEquals(first, store.cluster().repair());
+        assertEquals(6, snapshot()[0]);
+        assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
+
+        apply(new Command.EndRepair(first));
+        assertEquals(4, snapshot()[0]);
+        apply(new Command.BeginRepair(second));
+        assertEquals(second, store.cluster().repair());
+        assertEquals(0, store.index());
+    }
+
+    private void apply(Command command) {
+        store.apply(new Entry(Instant.EPOCH, List.of(command)));
     }
 
     private void report(Map<Long, Integer> supported) {

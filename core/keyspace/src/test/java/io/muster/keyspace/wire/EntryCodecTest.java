@@ -16,6 +16,7 @@ import io.muster.keyspace.access.User;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.RepairGrant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -45,6 +46,8 @@ class EntryCodecTest {
             new Command.AsOf(Instant.parse("1969-12-31T23:59:59.999999999Z"), new Command.Delete(KEY, true, false)),
             new Command.SetVersions(Map.of(-1L, 2, 7L, 3)),
             new Command.SetHistory(-5, true),
+            new Command.BeginRepair(new RepairGrant(-2, -9)),
+            new Command.EndRepair(new RepairGrant(7, 1)),
             new Command.BumpIndex(),
             new Command.V3(new byte[] {0, -1, 7}),
             new Command.Adopt(
