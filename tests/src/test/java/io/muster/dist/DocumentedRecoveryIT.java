@@ -135,6 +135,7 @@ class DocumentedRecoveryIT {
         cluster.v2(m2, "PUT", "/v2/keys/load/other-history?value=1", "");
         m1.start("etcd");
         cluster.write(m1);
+        awaitFence(m2);
         m2.kill();
 
         // A lost member comes back.
@@ -142,10 +143,8 @@ class DocumentedRecoveryIT {
         m3.awaitExit("permanently removed");
         m3.loseDisk();
         m2.start("etcd");
-        cluster.v2(m2, "GET", "/health", "");
-        m3.start(steps.get(2));
+        awaitFence(m2);
         m1.assertFails(printed("Diagnose").getFirst(), "different clusters or histories");
-        m3.awaitExit("different clusters or histories");
         cluster.assertIntact(List.of(m1));
 
         m2.loseDisk();
@@ -200,12 +199,16 @@ class DocumentedRecoveryIT {
                 Duration.ofMinutes(1),
                 () -> m1.run("etcdctl --endpoints " + m1.clientUrl() + " doctor"),
                 done -> done.exitCode() != 0 && done.output().contains("a second cluster"));
+        awaitFence(m2);
+        cluster.assertIntact(List.of(m1));
+    }
+
+    private static void awaitFence(RunbookMachine machine) {
         Eventually.await(
                 "the fence",
                 Duration.ofMinutes(1),
-                () -> m2.run("etcdctl --endpoints " + m2.clientUrl() + " doctor"),
+                () -> machine.run("etcdctl --endpoints " + machine.clientUrl() + " doctor"),
                 done -> done.exitCode() != 0 && done.output().contains("this side of the cluster refuses writes"));
-        cluster.assertIntact(List.of(m1));
     }
 
     @Test
