@@ -31,7 +31,8 @@ public final class DirectoryChecksums {
     /// @param member the folder with all files of the member
     /// @param wal the directory of the log
     public static void write(Path member, Path wal) throws IOException {
-        // The checksums make it redundant, and cannot list it because earlier releases would reject them.
+        // The checksums make these redundant, and cannot list them because earlier releases would reject them.
+        MirroredFile.deleteCopies(member);
         Files.deleteIfExists(member.resolve(LogEnd.FILE));
         StringBuilder lines = new StringBuilder();
         sums(member, wal).forEach((name, sum) -> lines.append(sum + "  " + name + "\n"));

@@ -22,6 +22,7 @@ final class MirroredFile {
 
     private static final String SUFFIX = ".copy";
     private static final String IDENTITY = "identity";
+    private static final List<String> NAMES = List.of(IDENTITY, "history");
 
     private MirroredFile() {}
 
@@ -48,12 +49,19 @@ final class MirroredFile {
         }
     }
 
+    /// The next start writes them again.
+    static void deleteCopies(Path member) throws IOException {
+        for (String name : NAMES) {
+            Files.deleteIfExists(member.resolve(name + SUFFIX));
+        }
+    }
+
     /// Restores each file from its copy, and each copy from its file. A full disk must not stop the member.
     static void mend(Path member, int clusterVersion) {
         if (clusterVersion < RepairGrant.CLUSTER_VERSION) {
             return;
         }
-        for (String name : List.of(IDENTITY, "history")) {
+        for (String name : NAMES) {
             Path file = member.resolve(name);
             try {
                 if (Files.exists(file)) {

@@ -10,11 +10,8 @@ public final class V3Damage {
     private V3Damage() {}
 
     public static DamagedData of(DamagedStoreException damage) {
-        String message = String.valueOf(damage.getMessage());
-        // The remedy follows the reason in parentheses.
-        int remedy = message.lastIndexOf("); ");
-        int end = remedy < 0 ? message.length() : remedy + 1;
-        return new DamagedData(message.substring(0, end), message.substring(end), damage);
+        String finding = damage.finding();
+        return new DamagedData(finding, String.valueOf(damage.getMessage()).substring(finding.length()), damage);
     }
 
     /// The damage in any of a member's files that has caused a fault.
