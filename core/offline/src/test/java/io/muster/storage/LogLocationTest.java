@@ -96,15 +96,15 @@ class LogLocationTest {
 
     /// A crash, or a release that does not know the file, leaves the previous one.
     @Test
-    void anOutdatedEndIsAcceptedAndADamagedOneIsNamed() throws IOException {
+    void anOutdatedEndIsAcceptedAndADamagedOneIsIgnored() throws IOException {
         start(wal);
         Path end = data.resolve("member/wal-end");
         String outdated = Files.readString(end);
         start(wal);
         Files.writeString(end, "");
-        assertRefused(wal, end + " is damaged");
-        Files.writeString(end, outdated);
         assertEquals(2, start(wal));
+        Files.writeString(end, outdated);
+        assertEquals(3, start(wal));
     }
 
     @Test
@@ -114,7 +114,7 @@ class LogLocationTest {
         byte[] sound = Files.readAllBytes(wal.resolve(SEGMENT));
         for (byte[] emptied : List.of(new byte[0], Arrays.copyOf(sound, 20), new byte[sound.length])) {
             Files.write(wal.resolve(SEGMENT), emptied);
-            assertRefused(wal, "is gone, though the member had one");
+            assertRefused(wal, SEGMENT + " is damaged at offset 0");
         }
     }
 

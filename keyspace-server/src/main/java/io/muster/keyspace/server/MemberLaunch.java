@@ -17,11 +17,6 @@ import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.PeerPort;
 import io.muster.member.repair.RepairNeed;
 import io.muster.member.repair.RepairWait;
-/// Starts a member whose identity is known, after a repair if its data is damaged.
-///
-/// @param written what this process has written into the data directory, if anything
-/// @param forced whether to start a new cluster from the member's data
-/// @param repairLimit how long to wait for the other members to grant a repair
 import io.muster.storage.DamagedData;
 import io.muster.storage.UnusableDataDir;
 import java.time.Duration;
@@ -30,6 +25,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
+/// Starts a member whose identity is known, after a repair if its data is damaged.
+///
+/// @param written what this process has written into the data directory, if anything
+/// @param forced whether to start a new cluster from the member's data
+/// @param repairLimit how long to wait for the other members to grant a repair
 record MemberLaunch(
         ServerConfig config,
         Membership membership,

@@ -24,7 +24,6 @@ import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.member.Member;
 import io.muster.member.cluster.Membership;
 import io.muster.storage.DamagedData;
-/// One run of a member with its ports, started in order and closed in reverse. A repair ends it and begins another.
 import io.muster.storage.TakenOverDir;
 import java.io.IOException;
 import java.time.Duration;
@@ -35,6 +34,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+/// One run of a member with its ports, started in order and closed in reverse. A repair ends it and begins another.
 record ServingMember(
         Member member,
         V3Runtime v3,

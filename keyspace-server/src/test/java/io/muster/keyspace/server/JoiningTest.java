@@ -73,6 +73,19 @@ class JoiningTest {
         assertEquals(410, servers.send("DELETE", first, path, "", "").statusCode());
     }
 
+    @Test
+    void aJoinRefusesTheUrlsOfTwoClusters() throws Exception {
+        Place other = servers.place("other");
+        servers.start(other, "--initial-cluster=" + other.listed());
+        eventually("a leader", yes(() -> servers.put(other, "/a", "1") < 300));
+
+        String both = "--join=" + first.clientUrl() + "," + other.clientUrl();
+        StartFailure refusal = assertThrows(StartFailure.class, () -> servers.start(servers.place("new"), both));
+        assertTrue(
+                String.valueOf(refusal.getMessage()).contains("different clusters or histories"), refusal::getMessage);
+        assertEquals(1, servers.members(first).size());
+    }
+
     /// Whoever moves a member tells the cluster first, and may stop it before it has heard of that.
     @Test
     void aMemberNeedNotKnowItsNewAddress() throws Exception {

@@ -17,6 +17,7 @@ import io.muster.storage.Storage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -115,7 +116,10 @@ final class MemberData {
                 hasLostSector = true;
                 disk.loseSector(random);
             }
-            case ROT_V3 -> v3.directory().current().damage(MemoryBackend.Damage.values()[damage.number(1)]);
+            case ROT_V3 ->
+                v3.directory()
+                        .current()
+                        .damage(List.of(MemoryBackend.Damage.values()).get(damage.number(1)));
             default -> disk.rot(random);
         }
     }
