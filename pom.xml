@@ -47,6 +47,8 @@
     <module>fleet</module>
     <module>locksmith</module>
     <module>dist</module>
+    <module>harness</module>
+    <module>chaos</module>
     <module>tests</module>
   </modules>
 
@@ -311,6 +313,16 @@
       <dependency>
         <groupId>io.muster</groupId>
         <artifactId>dist</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>harness</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.muster</groupId>
+        <artifactId>chaos</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -11,12 +11,12 @@
   </parent>
 
   <artifactId>tests</artifactId>
-  <description>Tests of the distribution, the demo, benchmarks, the fuzzer and the chaos harness.</description>
+  <description>Tests of the distribution, benchmarks and the fuzzer.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>dist</artifactId>
+      <artifactId>chaos</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -101,7 +101,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- what the demo and the benchmarks need besides the distribution -->
+            <!-- what the demo, the benchmarks and the chaos runs need besides the distribution -->
             <id>lib</id>
             <phase>package</phase>
             <goals>
@@ -109,7 +109,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <includeArtifactIds>awaitility,hamcrest,common,mvcc,embedded</includeArtifactIds>
+              <includeArtifactIds>awaitility,hamcrest,common,mvcc,embedded,harness,chaos</includeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
               <stripVersion>true</stripVersion>
               <overWriteReleases>true</overWriteReleases>

@@ -1,4 +1,4 @@
-/// The demo, the benchmarks, and the processes and clusters for tests of the image. This module runs the shipped
+/// The demo, and the processes and clusters for tests and benchmarks of the image. This module runs the shipped
 /// image as a user does. It knows the programs' names in `bin/` and their HTTP interfaces, and imports nothing
 /// of the servers.
 @NullMarked
