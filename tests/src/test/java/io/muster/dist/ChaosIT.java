@@ -39,8 +39,8 @@ class ChaosIT {
                 "--plant=stale-reads,halt,eternal-keys,snapshot-byte,silent-watch,"
                         + "stale-ranges,skipped-events,early-progress");
 
-        assertEquals(1, chaos.exitCode(), chaos.output() + chaos.errors());
-        for (String found : List.of(
+        assertFound(
+                chaos,
                 "no order explains ",
                 "unordered words of ",
                 "keys outlive their time on ",
@@ -48,9 +48,40 @@ class ChaosIT {
                 "v3: a response is stale",
                 "v3: a watch skips events",
                 "v3: watch progress overtakes events",
-                "the group does not recover: waited 15 s in vain for the watch of member0")) {
-            assertTrue(chaos.output().contains("VIOLATION: " + found), chaos.output());
-        }
+                "the group does not recover: waited 15 s in vain for the watch of member0");
+    }
+
+    @Test
+    void plantedBugsOfSlowDisksAndNarrowLinksAreFound() {
+        Command chaos = chaos(
+                "--seed=1",
+                "--minutes=0",
+                "--light",
+                "--only=slow-leader,slow-disks,narrow-links",
+                "--plant=stuck-majority,lost-renewals,circling-leader,late-heartbeats");
+
+        assertFound(
+                chaos,
+                "the healthy majority does not serve",
+                "a renewed lease is lost",
+                "leadership circles",
+                "large values on narrow links cause an election");
+    }
+
+    @Test
+    void plantedBugsOfDamageAreFound() {
+        Command chaos = chaos(
+                "--seed=1",
+                "--minutes=0",
+                "--light",
+                "--only=damaged-witness",
+                "--plant=unnoticed-damage,damage-as-torn-write");
+
+        assertFound(
+                chaos,
+                "damage does not heal",
+                "a damaged member counts toward a quorum",
+                "an acknowledged write is lost");
     }
 
     /// Whatever else it tells would be a bug of locks or queues.
@@ -69,6 +100,13 @@ class ChaosIT {
                 Set.of("VIOLATION: two holders at a time", "VIOLATION: pushed, but never taken"),
                 kinds,
                 chaos.output());
+    }
+
+    private static void assertFound(Command chaos, String... violations) {
+        assertEquals(1, chaos.exitCode(), chaos.output() + chaos.errors());
+        for (String found : violations) {
+            assertTrue(chaos.output().contains("VIOLATION: " + found), chaos.output());
+        }
     }
 
     private static Command chaos(String... options) {

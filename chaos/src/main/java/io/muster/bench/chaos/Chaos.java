@@ -32,7 +32,7 @@ public final class Chaos {
                 : NamespaceNetwork.orLoopback(options.members());
         StaleDirectories.sweep(options.data());
         Path directory = Files.createTempDirectory(options.data(), StaleDirectories.prefix());
-        try (ChaosCluster cluster = ChaosCluster.build(directory, network, options.members())) {
+        try (ChaosCluster cluster = ChaosCluster.build(directory, network, options.members(), options.plants())) {
             // Ctrl-C must clean up, too. Clients that go on would delay the end for ever.
             Runtime.getRuntime().addShutdownHook(new Thread(() -> endEarly(cluster), "clean-up"));
             int exitCode = options.recipes()

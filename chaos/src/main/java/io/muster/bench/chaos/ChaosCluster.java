@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -20,6 +21,9 @@ final class ChaosCluster implements AutoCloseable {
 
     private final Path directory;
     private final Network network;
+    private final Set<PlantedBug> plants;
+    private final Violations violations = new Violations();
+    private final List<String> notes = new ArrayList<>();
     private final ExpectedFailures expectedFailures = new ExpectedFailures();
     private final WrongClocks clocks = new WrongClocks();
     private final List<ChaosMember> members = new ArrayList<>();
@@ -27,7 +31,8 @@ final class ChaosCluster implements AutoCloseable {
     private final List<String> initialIds = new ArrayList<>();
     private boolean closed;
 
-    private ChaosCluster(Path directory, Network network) {
+    private ChaosCluster(Path directory, Network network, Set<PlantedBug> plants) {
+        this.plants = plants;
         this.directory = directory;
         this.network = network;
     }
@@ -35,8 +40,8 @@ final class ChaosCluster implements AutoCloseable {
     /// Builds the network and the volumes, without starting members.
     ///
     /// @param directory for data and logs; [#close] deletes it
-    static ChaosCluster build(Path directory, Network network, int size) {
-        ChaosCluster cluster = new ChaosCluster(directory, network);
+    static ChaosCluster build(Path directory, Network network, int size, Set<PlantedBug> plants) {
+        ChaosCluster cluster = new ChaosCluster(directory, network, plants);
         String founders = initialCluster(network, IntStream.range(0, size));
         for (int i = 0; i < size; i++) {
             Path own = directory.resolve(ChaosMember.name(i));
@@ -137,6 +142,35 @@ final class ChaosCluster implements AutoCloseable {
         return network;
     }
 
+    /// The violations of the whole run.
+    Violations violations() {
+        return violations;
+    }
+
+    boolean plants(PlantedBug bug) {
+        return plants.contains(bug);
+    }
+
+    /// Adds a detail of the active fault to its line in the report.
+    void note(String detail) {
+        notes.add(detail);
+    }
+
+    /// The details since the last call.
+    String takeNotes() {
+        String taken = notes.stream().map(note -> "; " + note).collect(Collectors.joining());
+        notes.clear();
+        return taken;
+    }
+
+    /// The number of elections that members have won so far.
+    long elections() {
+        return members.stream()
+                .flatMap(member -> member.output().lines())
+                .filter(line -> line.contains(" became leader at term "))
+                .count();
+    }
+
     /// The failures that active faults cause.
     ExpectedFailures expectedFailures() {
         return expectedFailures;
@@ -156,7 +190,8 @@ final class ChaosCluster implements AutoCloseable {
     /// The weakest kind of volume among the members.
     Volume.Kind volumes() {
         return members.stream()
-                .map(member -> member.volume().kind())
+                .flatMap(member -> member.disks().all().stream())
+                .map(Volume::kind)
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }

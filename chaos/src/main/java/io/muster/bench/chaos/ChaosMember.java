@@ -1,6 +1,5 @@
 package io.muster.bench.chaos;
 
-import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import io.muster.bench.V2Client;
 import io.muster.testing.Eventually;
@@ -15,12 +14,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One member with all operations that faults need. They belong to one thread. Any thread may use its name and
 /// client, and close it.
 final class ChaosMember implements AutoCloseable {
+    /// The number of the member whose WAL has a disk of its own.
+    static final int WITH_WAL_DISK = 1;
+
     // A small count, so that a run of two minutes has many snapshots, and sends some.
     private static final String SNAPSHOT_ENTRIES = "500";
     // With assertions, the engine checks itself. A failed one halts the member or appears in its log.
@@ -31,12 +36,14 @@ final class ChaosMember implements AutoCloseable {
     private final int number;
     private final Path directory;
     private final Network network;
-    private final Volume volume;
+    private final MemberDisks disks;
     private final String founders;
     private final V2Client client;
+    private final Set<Path> damagedFiles = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger starts = new AtomicInteger();
     private final List<Integer> ends = new ArrayList<>();
     private @Nullable MemberProcess process;
-    private volatile int starts;
+    private volatile boolean repairing;
     private String initialCluster;
     private boolean joined;
     private boolean versionLimited;
@@ -49,7 +56,7 @@ final class ChaosMember implements AutoCloseable {
         this.number = number;
         this.directory = directory;
         this.network = network;
-        this.volume = Volume.open(directory.resolve("volume"));
+        this.disks = MemberDisks.open(directory, number == WITH_WAL_DISK);
         this.founders = founders;
         this.initialCluster = founders;
         this.client = new V2Client(network.clientUrl(number));
@@ -71,13 +78,23 @@ final class ChaosMember implements AutoCloseable {
         return client;
     }
 
-    Volume volume() {
-        return volume;
+    MemberDisks disks() {
+        return disks;
     }
 
-    /// The number of its starts. Any thread may ask.
+    /// The files that faults have damaged. Any thread may ask.
+    Set<Path> damagedFiles() {
+        return damagedFiles;
+    }
+
+    /// Sets whether it may repair itself, for which it restarts within its process at an unknown time.
+    void mayRepair(boolean may) {
+        repairing = may;
+    }
+
+    /// A number that changes whenever it may have restarted. Any thread may ask.
     int starts() {
-        return starts;
+        return repairing ? starts.incrementAndGet() : starts.get();
     }
 
     boolean runs() {
@@ -169,7 +186,7 @@ final class ChaosMember implements AutoCloseable {
     }
 
     private void startEmpty(String members, boolean joining, String... flags) {
-        Directories.delete(volume.dataDir());
+        disks.erase();
         initialCluster = members;
         joined = joining;
         start(flags);
@@ -186,35 +203,36 @@ final class ChaosMember implements AutoCloseable {
         command.addAll(List.of(
                 Image.current().program("keyspace-server").toString(),
                 "--name=" + name(),
-                "--data-dir=" + volume.dataDir(),
                 "--listen-client-urls=" + network.clientUrl(number),
                 "--advertise-client-urls=" + network.clientUrl(number),
                 "--listen-peer-urls=" + network.listenPeerUrl(number),
                 "--initial-advertise-peer-urls=" + network.advertisedPeerUrl(number),
                 "--initial-cluster=" + initialCluster,
                 "--initial-cluster-state=" + (joined ? "existing" : "new"),
+                "--corrupt-check-time=5s",
                 "--snapshot-count=" + SNAPSHOT_ENTRIES));
+        command.addAll(disks.flags());
         if (versionLimited) {
             command.add("--max-cluster-version=1");
         }
         command.addAll(List.of(flags));
         noteEnd();
-        outputBeforeStart = starts == 0 ? 0 : output().length();
-        starts++;
+        outputBeforeStart = starts.getAndIncrement() == 0 ? 0 : output().length();
         process = new MemberProcess(ServerProcess.start(
                 name(), directory, Map.of("MUSTER_JAVA_OPTS", JVM_OPTIONS + clockOffset()), command));
     }
 
     /// Repairs its disk, resumes it, and restarts it if it is down.
     void mend() {
-        if (volume.hasFailed() && runs()) {
+        disks.all().forEach(Volume::resume);
+        if (disks.data().hasFailed() && runs()) {
             running().kill();
         }
         boolean down = !runs();
         if (down) {
-            volume.repair();
+            disks.all().forEach(Volume::repair);
         }
-        volume.free();
+        disks.all().forEach(Volume::free);
         if (down) {
             start();
         } else {
@@ -227,7 +245,7 @@ final class ChaosMember implements AutoCloseable {
     /// @param suffix `.snap`, or `.tmp` for snapshots that it is writing or receiving
     /// @return whether it has them
     boolean awaitsSnapshots(int count, String suffix, long leastBytes, Duration limit) {
-        Path folder = volume.dataDir().resolve("member/snap");
+        Path folder = disks.dataDir().resolve("member/snap");
         try {
             Eventually.await("snapshots of " + name(), limit, () -> {
                 try (Stream<Path> files = Files.list(folder)) {
@@ -283,7 +301,7 @@ final class ChaosMember implements AutoCloseable {
     ///
     /// @return whether there was room for it
     boolean tearTail() {
-        return LogTail.tear(volume.dataDir());
+        return LogTail.tear(disks.walDir());
     }
 
     /// Makes every write beyond a near offset fail, until the process ends.
@@ -324,12 +342,13 @@ final class ChaosMember implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
+        disks.all().forEach(Volume::resume);
         try {
             if (process != null) {
                 process.endNow();
             }
         } finally {
-            volume.close();
+            disks.close();
         }
     }
 

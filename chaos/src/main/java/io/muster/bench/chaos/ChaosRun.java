@@ -22,7 +22,7 @@ final class ChaosRun implements HistoryListener {
     private final PrintStream out;
     private final ChaosOptions options;
     private final ChaosCluster cluster;
-    private final Violations violations = new Violations();
+    private final Violations violations;
     private final OperationCounts counts = new OperationCounts();
     private final Pace pace = new Pace();
     private final List<Epoch> epochs = new ArrayList<>();
@@ -33,6 +33,7 @@ final class ChaosRun implements HistoryListener {
         this.out = out;
         this.options = options;
         this.cluster = cluster;
+        this.violations = cluster.violations();
         this.inspection = new LogInspection(cluster, violations);
         this.faults = new FaultRounds(out, options, cluster, counts, inspection);
     }

@@ -15,7 +15,7 @@ sealed interface DiskFault extends Fault {
 
         @Override
         public boolean strike(ChaosCluster cluster) {
-            cluster.member(pick).volume().fill();
+            cluster.member(pick).disks().all().forEach(Volume::fill);
             return true;
         }
 
@@ -39,7 +39,7 @@ sealed interface DiskFault extends Fault {
             cluster.expectedFailures().end(member.number(), "Read-only file system");
             // This comes from a force that was under way.
             cluster.expectedFailures().mayBeSaid(member.number(), "Input/output error");
-            member.volume().fail();
+            member.disks().all().forEach(Volume::fail);
             return member.running().endsWithin(HALT_LIMIT);
         }
 

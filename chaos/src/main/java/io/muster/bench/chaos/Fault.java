@@ -9,6 +9,8 @@ sealed interface Fault
         permits ProcessFault,
                 NetworkFault,
                 DiskFault,
+                DamageFault,
+                SlowFault,
                 ClockFault,
                 MembershipFault,
                 OperatorFault,

@@ -30,9 +30,10 @@ final class FaultRounds {
         this.schedule = new FaultSchedule(options.seed(), this::includes);
     }
 
-    // The checks of recipes know only one history.
+    // The checks of recipes know only one history, and their clients write no v3 files to damage.
     private boolean includes(Fault fault) {
-        return options.wants(fault) && cluster.allows(fault) && !(options.recipes() && fault instanceof HistoryFault);
+        boolean suitsRecipes = !(fault instanceof HistoryFault || fault instanceof DamageFault);
+        return options.wants(fault) && cluster.allows(fault) && (suitsRecipes || !options.recipes());
     }
 
     /// The kinds of faults so far.
@@ -99,7 +100,7 @@ final class FaultRounds {
         counts.end(fault.name(), took);
         cluster.awaitRecovery();
         long millis = Duration.ofNanos(System.nanoTime() - begun).toMillis();
-        out.printf("%8d ms  %s%s%n", millis, fault, took ? "" : " (did not take)");
+        out.printf("%8d ms  %s%s%s%n", millis, fault, cluster.takeNotes(), took ? "" : " (did not take)");
         inspection.after(fault.toString());
         check.accept(fault);
         Thread.sleep(schedule.calm());

@@ -36,10 +36,11 @@ final class FaultSchedule {
 
     // Transfers come late, when the log's beginning is gone. Restores and forced starts follow the raise of the
     // cluster version, on which their guarantees for indexes depend.
+    // Damage and slowness follow it too, because they need repairs and the v3 API.
     private static int stage(Fault fault) {
         return switch (fault) {
             case MembershipFault.NewcomerKilled _, MembershipFault.SlowTransfer _ -> 1;
-            case OperatorFault.RestoreOne _, HistoryFault _ -> 2;
+            case OperatorFault.RestoreOne _, HistoryFault _, DamageFault _, SlowFault _ -> 2;
             default -> 0;
         };
     }
@@ -65,7 +66,7 @@ final class FaultSchedule {
     }
 
     private List<Fault> everyKind() {
-        return new ArrayList<>(List.of(
+        List<Fault> faults = new ArrayList<>(List.of(
                 new ProcessFault.Kill(pick()),
                 new ProcessFault.Pause(),
                 new ProcessFault.PauseFollower(pick()),
@@ -80,6 +81,12 @@ final class FaultSchedule {
                 new DiskFault.FollowerWriteError(pick()),
                 new DiskFault.LeaderWriteError(),
                 new DiskFault.TornTail(pick()),
+                new DamageFault.DamagedWitness(pick()),
+                new SlowFault.SlowLeader(),
+                new SlowFault.StalledLeader(true),
+                new SlowFault.StalledLeader(false),
+                new SlowFault.SlowDisks(),
+                new SlowFault.NarrowLinks(pick()),
                 jump(),
                 new ClockFault.ClockHours(hours()),
                 new ClockFault.WrongBoot(random.nextBoolean() ? hours() : hours().negated()),
@@ -99,6 +106,24 @@ final class FaultSchedule {
                 new HistoryFault.EmptiedMajority(pick()),
                 several(),
                 everything()));
+        for (FileKind kind : FileKind.values()) {
+            faults.add(damage(kind));
+        }
+        return faults;
+    }
+
+    private Fault damage(FileKind kind) {
+        Damage.Harm harm = oneOf(Damage.Harm.values());
+        DamageFault.State state = oneOf(DamageFault.State.values());
+        // A file gets shorter only while its file system is checked. Some small files exist only after a clean stop.
+        if (kind == FileKind.SMALL_FILE || (harm == Damage.Harm.MISSING_BLOCKS && state == DamageFault.State.RUNNING)) {
+            state = DamageFault.State.STOPPED;
+        }
+        return new DamageFault.DamagedFile(kind, harm, state, random.nextBoolean(), pick());
+    }
+
+    private <T> T oneOf(T[] choices) {
+        return choices[random.nextInt(choices.length)];
     }
 
     // The first needs a leader or a follower, so it comes first. The other two need neither.

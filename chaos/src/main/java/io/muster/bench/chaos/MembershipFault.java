@@ -143,7 +143,7 @@ sealed interface MembershipFault extends Fault {
             if (!replacement.endsAndIsReplaced()) {
                 return false;
             }
-            cluster.member(pick + 1).volume().fill();
+            cluster.member(pick + 1).disks().all().forEach(Volume::fill);
             cluster.silence(cluster.member(pick + 2));
             return true;
         }

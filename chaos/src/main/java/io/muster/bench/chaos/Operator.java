@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The procedures of the manual, carried out with the distribution's `etcdctl`. Each throws
 /// [IllegalStateException] when the cluster does not behave as the manual says.
@@ -39,14 +40,13 @@ record Operator(ChaosCluster cluster) {
 
     /// Replaces the data directory of a stopped member.
     void restore(ChaosMember member, Backup backup) {
-        Directories.delete(member.volume().dataDir());
+        member.disks().erase();
         etcdctl(
                 3,
+                member.disks(),
                 "snapshot",
                 "restore",
                 backup.file().toString(),
-                "--data-dir",
-                member.volume().dataDir().toString(),
                 "--name",
                 member.name(),
                 "--initial-advertise-peer-urls",
@@ -165,8 +165,8 @@ record Operator(ChaosCluster cluster) {
     void recover(ChaosMember survivor) {
         // Without network namespaces, a relay accepts connections at the peer URLs of lost members.
         String lost = cluster.others(survivor).stream().map(this::peerUrl).collect(Collectors.joining(","));
-        Path dataDir = survivor.volume().dataDir();
-        etcdctl(2, "recover", "--data-dir", dataDir.toString(), "--assume-lost", lost, "--yes");
+        Path dataDir = survivor.disks().dataDir();
+        etcdctl(2, survivor.disks(), "recover", "--assume-lost", lost, "--yes");
         try (DirectoryStream<Path> backups = Files.newDirectoryStream(dataDir, "backup-*")) {
             backups.forEach(Directories::delete);
         } catch (IOException e) {
@@ -191,6 +191,10 @@ record Operator(ChaosCluster cluster) {
 
     private String peerUrl(ChaosMember member) {
         return cluster.network().advertisedPeerUrl(member.number());
+    }
+
+    private static void etcdctl(int api, MemberDisks disks, String... arguments) {
+        etcdctl(api, Stream.concat(Stream.of(arguments), disks.flags().stream()).toArray(String[]::new));
     }
 
     private static void etcdctl(int api, String... arguments) {

@@ -25,6 +25,18 @@ enum PlantedBug {
     SKIPPED_EVENTS,
     /// v3 watches get progress before the events that it covers.
     EARLY_PROGRESS,
+    /// A damaged file is never checked.
+    UNNOTICED_DAMAGE,
+    /// The damaged end of a WAL is cut off like a torn write.
+    DAMAGE_AS_TORN_WRITE,
+    /// A healthy member stops serving while the leader's disk is sick.
+    STUCK_MAJORITY,
+    /// Keepalives are dropped while the leader's disk is sick.
+    LOST_RENEWALS,
+    /// Leadership moves on twice when all disks are slow.
+    CIRCLING_LEADER,
+    /// The leader's heartbeats do not pass a narrow link.
+    LATE_HEARTBEATS,
     /// Keys disappear before their time. For `--recipes`.
     LOST_KEYS;
 

@@ -21,9 +21,9 @@ final class RecipesRun {
     private final PrintStream out;
     private final ChaosOptions options;
     private final ChaosCluster cluster;
-    private final Violations violations = new Violations();
+    private final Violations violations;
     private final LockEvidence locks;
-    private final QueueCheck queue = new QueueCheck(violations);
+    private final QueueCheck queue;
     private final LogInspection inspection;
     private final FaultRounds faults;
     private final List<FencedResource> resources = new ArrayList<>();
@@ -32,6 +32,8 @@ final class RecipesRun {
         this.out = out;
         this.options = options;
         this.cluster = cluster;
+        this.violations = cluster.violations();
+        this.queue = new QueueCheck(violations);
         this.locks = LockEvidence.begin(cluster.clocks(), violations);
         this.inspection = new LogInspection(cluster, violations);
         this.faults = new FaultRounds(out, options, cluster, locks.counts(), inspection);

@@ -68,7 +68,10 @@ final class SnapshotWatch implements AutoCloseable {
                     if (spoilt && member.number() == 0) {
                         bytes[bytes.length / 2] ^= 1;
                     }
-                    check.saw(member.name(), name, bytes);
+                    // A fault registers the file before it damages it.
+                    if (!member.damagedFiles().contains(file)) {
+                        check.saw(member.name(), name, bytes);
+                    }
                     read.add(version);
                 }
             } catch (IOException e) {
@@ -78,7 +81,7 @@ final class SnapshotWatch implements AutoCloseable {
     }
 
     private static List<Path> saved(ChaosMember member) {
-        try (Stream<Path> files = Files.list(member.volume().dataDir().resolve("member/snap"))) {
+        try (Stream<Path> files = Files.list(member.disks().dataDir().resolve("member/snap"))) {
             return files.filter(file -> file.toString().endsWith(".snap"))
                     .sorted()
                     .toList();

@@ -28,11 +28,18 @@ final class StaleDirectories {
             if (name.matches()
                     && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty()) {
                 for (Path member : list(folder)) {
-                    SystemCommand.succeeds(
-                            "umount", "-l", member.resolve("volume").toString());
+                    MemberDisks.NAMES.forEach(
+                            volume -> unmount(member.resolve(volume).toString()));
                 }
                 Directories.delete(folder);
             }
+        }
+    }
+
+    private static void unmount(String volume) {
+        if (SystemCommand.succeeds("mountpoint", "-q", volume)) {
+            Stall.thaw(volume);
+            SystemCommand.succeeds("umount", "-l", volume);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.muster.bench.chaos;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.grpc.v3.HashKVRequest;
+import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.mvcc.check.ClientCall;
@@ -12,6 +14,7 @@ import io.muster.mvcc.check.Watcher;
 import io.muster.testing.Eventually;
 import java.io.PrintStream;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -29,6 +32,7 @@ public final class V3Load implements AutoCloseable {
     private static final int UPKEEP_PAUSE_MILLIS = 700;
     private static final int RETRY_MILLIS = 200;
     private static final int KEPT_REVISIONS = 200;
+    private static final int BLOB_BYTES = 600;
     private static final int ROAMING_WATCHERS = 3;
     private static final int ENOUGH_REVISIONS = 100;
     private static final long NUMBERS_PER_HISTORY = 1_000_000_000;
@@ -175,6 +179,7 @@ public final class V3Load implements AutoCloseable {
             repeat(member, requests::keys, PAUSE_MILLIS, record);
             repeat(member, requests::read, PAUSE_MILLIS, record);
             repeat(member, requests::lease, LEASE_PAUSE_MILLIS, record);
+            repeat(member, V3Load::putBlob, UPKEEP_PAUSE_MILLIS, record);
             // Compaction stays within the event log, so that the log never has a gap.
             repeat(
                     member,
@@ -182,6 +187,16 @@ public final class V3Load implements AutoCloseable {
                     UPKEEP_PAUSE_MILLIS,
                     record);
         }
+    }
+
+    // Members keep values of this size in blob files.
+    private static Message putBlob(Random random) {
+        byte[] value = new byte[BLOB_BYTES / 2];
+        random.nextBytes(value);
+        return PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8("d/" + random.nextInt(2)))
+                .setValue(ByteString.copyFromUtf8(HexFormat.of().formatHex(value)))
+                .build();
     }
 
     private void repeat(V3Member member, Function<Random, Message> requests, int pause, Consumer<ClientCall> record) {

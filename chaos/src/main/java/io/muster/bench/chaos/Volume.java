@@ -7,6 +7,8 @@ import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /// The volume for a member's data. If possible it is a small file system of its own, which can be full and can
 /// fail. It is a mounted file on the disk, else in memory, else a plain directory.
@@ -37,6 +39,7 @@ final class Volume implements AutoCloseable {
     private final Kind kind;
     private final Ballast ballast;
     private boolean failed;
+    private @Nullable Stall stall;
 
     private Volume(Path folder, Path image) {
         this.folder = folder;
@@ -68,7 +71,8 @@ final class Volume implements AutoCloseable {
         return kind;
     }
 
-    Path dataDir() {
+    /// The directory for the member's files.
+    Path directory() {
         return folder.resolve("data");
     }
 
@@ -91,6 +95,19 @@ final class Volume implements AutoCloseable {
             Files.deleteIfExists(bulk());
         } catch (IOException e) {
             throw new UncheckedIOException("cannot free " + folder, e);
+        }
+    }
+
+    /// Makes writes wait up to this long, until [#resume].
+    synchronized void stall(Duration wait) {
+        stall = new Stall(folder.toString(), wait);
+    }
+
+    /// Ends a stall. Until then, even SIGKILL does not end a process that waits. Any thread may call this.
+    synchronized void resume() {
+        if (stall != null) {
+            stall.close();
+            stall = null;
         }
     }
 

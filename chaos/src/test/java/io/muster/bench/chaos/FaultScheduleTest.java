@@ -14,8 +14,8 @@ class FaultScheduleTest {
     void aRoundIsAFunctionOfTheSeedAndHoldsEveryKindOnce() {
         List<Fault> round = new FaultSchedule(7, _ -> true).round();
         assertEquals(round, new FaultSchedule(7, _ -> true).round());
-        assertEquals(32, round.stream().map(Fault::name).distinct().count());
-        assertEquals(32, round.size());
+        assertEquals(47, round.stream().map(Fault::name).distinct().count());
+        assertEquals(47, round.size());
     }
 
     @Test
