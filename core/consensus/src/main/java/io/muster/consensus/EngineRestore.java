@@ -3,6 +3,7 @@ package io.muster.consensus;
 import io.microraft.RaftEndpoint;
 import io.microraft.RaftNode;
 import io.microraft.model.RaftModelFactory;
+import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.persistence.RestoredRaftState;
 import io.muster.common.os.Reason;
 import io.muster.storage.LogRecord;
@@ -41,7 +42,7 @@ final class EngineRestore {
         LogRecord.Vote vote = storage.recovered().vote();
         if (vote.term() == 0) {
             return builder.setLocalEndpoint(self)
-                    .setInitialGroupMembers(SnapshotMarks.view(founders).getMembers());
+                    .setInitialGroupMembers(viewOf(founders).getMembers());
         }
         SnapshotMeta start = startOfEngineLog();
         return builder.setRestoredState(new RestoredRaftState(
@@ -51,12 +52,12 @@ final class EngineRestore {
                         // the difference before it has a store.
                         .setVoting(start.group().voters().contains(id))
                         .build(),
-                SnapshotMarks.view(founders),
+                viewOf(founders),
                 MODELS.createRaftTermPersistentStateBuilder()
                         .setTerm(Math.toIntExact(vote.term()))
                         .setVotedFor(vote.votedFor() == 0 ? null : new MemberEndpoint(vote.votedFor()))
                         .build(),
-                start.index() == 0 ? null : SnapshotMarks.of(start),
+                start.index() == 0 ? null : SnapshotMarks.of(start, viewOf(start.group())),
                 storage.recovered().entries().stream()
                         .map(TransferMessages::entry)
                         .toList()));
@@ -66,6 +67,12 @@ final class EngineRestore {
     void recover(EngineStateMachine machine) {
         machine.recover(storage.recovered().snapshot());
         replay(entry -> machine.replay(entry.index(), Operation.decode(entry.payload())));
+    }
+
+    private RaftGroupMembersView viewOf(SnapshotMeta.Group group) {
+        return storage.recovered().lacking()
+                ? FormerSoleVoter.atStart(group, storage.identity().memberId())
+                : SnapshotMarks.view(group);
     }
 
     private SnapshotMeta snapshot() {

@@ -228,7 +228,8 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     private Runnable delayed(Runnable task) {
-        return UndecidedElection.instead(task, node);
+        return new FormerSoleVoter(() -> !counts() && node.otherVoters().isEmpty(), thread.loop(), settings.heartbeat())
+                .instead(UndecidedElection.instead(task, node));
     }
 
     // The transport is created first.

@@ -17,11 +17,15 @@ final class SnapshotMarks {
     private SnapshotMarks() {}
 
     static SnapshotEntry of(SnapshotMeta meta) {
+        return of(meta, view(meta.group()));
+    }
+
+    static SnapshotEntry of(SnapshotMeta meta, RaftGroupMembersView group) {
         return MODELS.createSnapshotEntryBuilder()
                 .setIndex(meta.index())
                 .setTerm(Math.toIntExact(meta.term()))
                 .setSnapshotChunks(List.of())
-                .setGroupMembersView(view(meta.group()))
+                .setGroupMembersView(group)
                 .build();
     }
 

@@ -17,6 +17,7 @@ final class MemberTracker {
     private final Storage storage;
     private ClusterMembers followed = ClusterMembers.NONE;
     private long followedSince;
+    private boolean isSaved = true;
     private List<MemberInfo> remembered = List.of();
 
     MemberTracker(Store store, RaftEngine engine, MemberLinks links, KnownMembers known, Storage storage) {
@@ -35,6 +36,11 @@ final class MemberTracker {
             followed = members;
             followedSince = group.sinceIndex();
             links.follow(group.members());
+            isSaved = false;
+        }
+        // A member that receives the log again passes through former member lists.
+        if (!isSaved && engine.counts()) {
+            isSaved = true;
             rememberMembers();
         }
     }

@@ -15,7 +15,12 @@ final class DamageMoves {
     /// Damages a member at `at`. It may be restarted at `until`, and other members may be damaged too.
     static List<Move> generate(RandomGenerator random, int members, int member, long at, long until) {
         List<Move> moves = new ArrayList<>();
-        add(moves, random, member, at, until);
+        // Only a cluster that has grown can repair one of so few initial members.
+        long growth = members < 3 ? 5_000 : 0;
+        for (int size = members; size < 3; size++) {
+            moves.add(Move.of(1_500L * size, Kind.ADD, 1));
+        }
+        add(moves, random, member, at + growth, until + growth);
         if (members >= 5 && random.nextBoolean()) {
             add(moves, random, 1 + member % members, at, until);
         }

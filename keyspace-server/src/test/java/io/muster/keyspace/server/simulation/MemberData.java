@@ -2,6 +2,7 @@ package io.muster.keyspace.server.simulation;
 
 import io.muster.consensus.LogProbe;
 import io.muster.keyspace.membership.ClusterMembers;
+import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.member.MemoryV3Disk;
 import io.muster.member.StoredState;
@@ -124,6 +125,11 @@ final class MemberData {
         }
     }
 
+    /// Whether it has a log of a cluster that can repair it.
+    boolean knowsRepairs() {
+        return record.hasLog() && files.identity().clusterVersion() >= RepairGrant.CLUSTER_VERSION;
+    }
+
     /// Whether it has damage that its member knows of, or that a check must find.
     boolean needsRepair() {
         return files.isMarked() || v3.directory().current().isDamaged();
@@ -154,7 +160,7 @@ final class MemberData {
         spoiled = false;
         hasLostSector = false;
         repairedIn = history;
-        world.histories().diskLost(id);
+        world.histories().all().forEach(each -> each.losesDiskOf(id));
     }
 
     boolean isSpoiled() {

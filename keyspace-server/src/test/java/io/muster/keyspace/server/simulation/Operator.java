@@ -37,7 +37,7 @@ final class Operator {
                     case SAVE -> member.isRunning() && !files.containsKey(move.number(1));
                     case EMPTY -> !member.isUp() && !member.hasLeft() && keepsQuorumWithout(member);
                     case ROT, ROT_END, LOSE_SECTOR, ROT_V3 ->
-                        keepsQuorumWithout(member) && member.data().mayGet(move.kind());
+                        mayDamage(member) && member.data().mayGet(move.kind());
                     case WIPE -> !member.isUp();
                     case RESTORE ->
                         !member.isUp() && world.founders().contains(member.id()) && files.containsKey(move.number(1));
@@ -93,8 +93,17 @@ final class Operator {
         return keepsQuorum(member.history(), member);
     }
 
-    /// Whether a history that loses this member's disk still has a quorum with all that was acknowledged.
+    // A repaired member knows that it has had data, so it takes no part in a second bootstrap.
+    private boolean mayDamage(SimulatedMember member) {
+        return keepsQuorum(member.history(), member, !member.data().knowsRepairs());
+    }
+
     private boolean keepsQuorum(SimulatedHistory history, SimulatedMember member) {
+        return keepsQuorum(history, member, true);
+    }
+
+    /// Whether a history that loses this member's disk still has a quorum with all that was acknowledged.
+    private boolean keepsQuorum(SimulatedHistory history, SimulatedMember member, boolean mayBootstrap) {
         Set<Long> lost = new HashSet<>(Set.of(member.id()));
         Set<Set<Long>> groups = new HashSet<>(Set.of(history.voters()));
         for (SimulatedMember other : world.members()) {
@@ -107,7 +116,7 @@ final class Operator {
         }
         // Most initial members without a log would bootstrap the cluster again.
         return groups.stream().allMatch(voters -> isMinority(lost, voters))
-                && isMinority(lost, Set.copyOf(world.founders()));
+                && (!mayBootstrap || isMinority(lost, Set.copyOf(world.founders())));
     }
 
     private static boolean isMinority(Set<Long> some, Set<Long> all) {

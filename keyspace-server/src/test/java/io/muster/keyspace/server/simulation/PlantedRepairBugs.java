@@ -38,6 +38,12 @@ final class PlantedRepairBugs {
                         "Two members are repaired at once.",
                         Mutation.returns("keyspace.membership.RepairGrant", "blocks", 0)),
                 bug(
+                        "sole-voter",
+                        "A repaired member that was its cluster's first one leads an empty cluster.",
+                        Mutation.callBecomes("consensus.FormerSoleVoter", "atStart", "equals", code -> code.pop()
+                                .pop()
+                                .iconst_0())),
+                bug(
                         "kept-grant",
                         "A repaired member does not return its grant.",
                         Mutation.returns("member.repair.RepairRequests", "endRepair", 0)));
