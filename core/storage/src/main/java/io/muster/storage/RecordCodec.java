@@ -97,7 +97,7 @@ final class RecordCodec {
     static boolean hasPlausibleHeader(ByteBuffer segment, int position, int lastBatch) {
         int length = segment.getInt(position);
         int type = segment.getInt(position + 8);
-        int batchStart = segment.getInt(position + 12);
+        int batchStart = batchStart(segment, position);
         boolean fits =
                 switch ((byte) (type >>> 24)) {
                     case HEAD -> length == 32;
@@ -107,6 +107,11 @@ final class RecordCodec {
                     default -> false;
                 };
         return fits && (type & 0xFFFFFF) == 0 && (batchStart == position || batchStart == lastBatch);
+    }
+
+    /// The start of the batch that the header at `position` names.
+    static int batchStart(ByteBuffer segment, int position) {
+        return segment.getInt(position + 12);
     }
 
     /// Whether the record at `position` would match its checksum if its header had this length.

@@ -19,22 +19,50 @@ record TornWrite(ByteBuffer segment, int start) {
     ///
     /// @param lastBatch the start of the previous record's batch
     boolean isPossible(int lastBatch) {
-        int headerEnd = start + RecordCodec.HEADER;
-        if (headerEnd > segment.limit()
-                || lacksSectorBefore(headerEnd)
-                || isBlankUpTo(Math.max(headerEnd, sectorEnd(start)))) {
+        if (lacksHeader()) {
             return !isOneBitFromSound(declaredEnd());
         }
-        long end = declaredEnd();
-        return RecordCodec.hasPlausibleHeader(segment, start, lastBatch)
-                && (((end + 7) & ~7) > segment.limit() || lacksSectorBefore((int) end))
-                && !hasWrongLength()
-                && !isOneBitFromSound(end);
+        if (!RecordCodec.hasPlausibleHeader(segment, start, lastBatch)
+                || !lacksPayload()
+                || hasWrongLength()
+                || isOneBitFromSound(declaredEnd())) {
+            return false;
+        }
+        // The zeros may be the record's own, so the rest must also look like a part of the same batch.
+        int batch = RecordCodec.batchStart(segment, start);
+        for (TornWrite rest = next(); !rest.lacksHeader(); rest = rest.next()) {
+            boolean explained = RecordCodec.hasPlausibleHeader(segment, rest.start, batch)
+                    && RecordCodec.batchStart(segment, rest.start) == batch
+                    && (RecordCodec.read(segment, rest.start) != null || rest.lacksPayload());
+            if (!explained) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /// Whether the rest of the segment has no record, although a bit may have flipped in it.
     boolean isBlank() {
         return isBlankUpTo(segment.limit());
+    }
+
+    private boolean lacksHeader() {
+        int headerEnd = start + RecordCodec.HEADER;
+        return headerEnd > segment.limit()
+                || lacksSectorBefore(headerEnd)
+                || isBlankUpTo(Math.max(headerEnd, sectorEnd(start)));
+    }
+
+    private boolean lacksPayload() {
+        return paddedEnd() > segment.limit() || lacksSectorBefore((int) declaredEnd());
+    }
+
+    private TornWrite next() {
+        return new TornWrite(segment, (int) Math.min(paddedEnd(), segment.limit()));
+    }
+
+    private long paddedEnd() {
+        return (declaredEnd() + 7) & ~7;
     }
 
     private long declaredEnd() {

@@ -76,6 +76,18 @@ class TornWriteTest {
     }
 
     @Test
+    void theRemainsOfALaterBatchShowThatAValueOfZerosWasForced() {
+        write(bytes(40));
+        write(new byte[3 * SECTOR]);
+        int forced = lastBatch;
+        write(bytes(8));
+        byte[] damaged = segment.array().clone();
+        damaged[forced + 32] ^= 3;
+        damaged[segment.position() - 1] ^= 3;
+        assertDamagedAt(forced, damaged);
+    }
+
+    @Test
     void garbageOverTheLastBatchesIsDamage() {
         for (int i = 0; i < 15; i++) {
             write(bytes(60));
