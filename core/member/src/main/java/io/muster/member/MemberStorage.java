@@ -3,6 +3,7 @@ package io.muster.member;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.os.Reason;
 import io.muster.member.cluster.Membership;
+import io.muster.storage.DataReplacement;
 import io.muster.storage.Disk;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
@@ -19,7 +20,14 @@ final class MemberStorage {
     /// @throws UnusableDataDir when the member cannot start from the directory
     static Storage open(MemberSettings settings, Machine machine, MeterRegistry meters) {
         if (settings.forceNewCluster()) {
+            requireNoRepair(settings, machine);
             try (Storage storage = open(settings, machine, machine.disk())) {
+                Storage.Recovered recovered = storage.recovered();
+                if (recovered.lacking()
+                        && recovered.entries().isEmpty()
+                        && recovered.snapshot().isEmpty()) {
+                    throw incomplete(settings);
+                }
                 RestoredStart.force(
                         storage,
                         machine.scheduler().random(),
@@ -44,6 +52,25 @@ final class MemberStorage {
             throw new UnusableDataDir("cannot write to " + settings.data().dataDir() + ": " + Reason.of(e), e);
         }
         return open(settings, machine, disk);
+    }
+
+    // Before the storage is opened, which would set the files aside.
+    private static void requireNoRepair(MemberSettings settings, Machine machine) {
+        try (MemberFiles files = openFiles(settings, machine)) {
+            if (DataReplacement.isUnderWay(files)) {
+                throw incomplete(settings);
+            }
+        } catch (IOException e) {
+            throw new UnusableDataDir("cannot read " + Reason.of(settings.data().dataDir(), e), e);
+        }
+    }
+
+    // Its empty cluster would fence the members that have the data.
+    private static UnusableDataDir incomplete(MemberSettings settings) {
+        return new UnusableDataDir(
+                "--force-new-cluster refused: the member in " + settings.data().dataDir()
+                        + " was being repaired or still joining, so it lacks data; force another member, or check with"
+                        + " etcdctl recover what this one has");
     }
 
     static MemberFiles openFiles(MemberSettings settings, Machine machine) {

@@ -11,6 +11,9 @@ public interface DamageFiles {
 
     void clearMark() throws IOException;
 
+    /// Whether a repair has set files aside that still exist.
+    boolean hasOld();
+
     /// Deletes the files that an earlier repair has set aside.
     void deleteOld() throws IOException;
 

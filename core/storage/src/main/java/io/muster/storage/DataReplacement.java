@@ -35,6 +35,16 @@ public final class DataReplacement {
         damage.save(new DamageMark(Stage.GRANTED, finding, Collections.max(votes, BY_AGE)));
     }
 
+    /// Whether a member has given up its data for a repair, and has not received all of it again.
+    public static boolean isUnderWay(MemberFiles files) throws IOException {
+        DamageFiles damage = files.damage();
+        return files.isLacking()
+                && (damage.hasOld()
+                        || damage.mark()
+                                .filter(mark -> mark.stage() != Stage.FOUND)
+                                .isPresent());
+    }
+
     /// Completes a replacement, if one has begun.
     static void finish(MemberFiles files, Disk disk, SegmentSizes sizes) throws IOException {
         DamageFiles damage = files.damage();

@@ -45,6 +45,11 @@ record Quarantine(Path member, Path wal) implements DamageFiles {
     }
 
     @Override
+    public boolean hasOld() {
+        return !folders().isEmpty();
+    }
+
+    @Override
     public void deleteOld() throws IOException {
         for (Path folder : folders()) {
             Directories.delete(folder);

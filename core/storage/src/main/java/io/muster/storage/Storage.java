@@ -165,6 +165,11 @@ public final class Storage implements AutoCloseable {
         files.setLacking(lacking);
     }
 
+    /// Saves how far the WAL is durable, so that no start takes a loss before that for a torn write.
+    public void saveLogEnd() throws IOException {
+        files.saveLogEnd(log.durableEnd());
+    }
+
     public DamageFiles damage() {
         return files.damage();
     }
@@ -306,7 +311,7 @@ public final class Storage implements AutoCloseable {
     public void close() {
         try {
             log.close();
-            files.saveLogEnd(log.durableEnd());
+            saveLogEnd();
         } catch (IOException e) {
             LOG.warn("cannot close the log in {}: {}", files.wal(), Reason.of(e));
         }

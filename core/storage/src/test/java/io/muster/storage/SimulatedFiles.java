@@ -107,6 +107,11 @@ public final class SimulatedFiles implements MemberFiles {
             }
 
             @Override
+            public boolean hasOld() {
+                return false;
+            }
+
+            @Override
             public void deleteOld() {}
 
             @Override

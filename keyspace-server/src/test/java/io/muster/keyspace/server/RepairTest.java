@@ -112,6 +112,32 @@ class RepairTest {
     }
 
     @Test
+    void aLossAtTheEndOfTheWalIsRecordedForTheNextStart() throws Exception {
+        startCluster(1);
+        Path segment = file(0, "wal/0000000000000001.log");
+        try (RandomAccessFile access = new RandomAccessFile(segment.toFile(), "rw")) {
+            int value = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("acknowledged");
+            access.seek(value);
+            access.write(new byte[(int) access.length() - value]);
+        }
+        Eventually.await("the mark", () -> Files.exists(file(0, "damaged")));
+        assertTrue(Files.exists(file(0, "wal-end")));
+    }
+
+    @Test
+    void aMemberUnderRepairRefusesAForcedStart() throws Exception {
+        startCluster(1);
+        members.getFirst().close();
+        Files.createFile(file(0, "lacking"));
+        Files.writeString(file(0, "damaged"), "format=1 stage=granted term=2 vote=0\na file is damaged\n");
+
+        StartFailure refusal =
+                assertThrows(StartFailure.class, () -> servers.start(places.getFirst(), "--force-new-cluster"));
+        assertTrue(String.valueOf(refusal.getMessage()).contains("was being repaired"), refusal::getMessage);
+        assertFalse(Files.exists(file(0, "quarantine")));
+    }
+
+    @Test
     void aSingleMemberRefusesADamagedWal() throws Exception {
         startCluster(1);
         members.getFirst().close();

@@ -66,12 +66,7 @@ public final class FileScan implements AutoCloseable {
         long reports = setup.damage.reports();
         try {
             checkSnapshot();
-            Storage storage = setup.storage;
-            long snapshotIndex = storage.snapshots()
-                    .newest()
-                    .map(found -> found.meta().index())
-                    .orElse(0L);
-            storage.log().verify(snapshotIndex, this::pace);
+            checkLog();
             setup.v3.accept(this::pace);
             setup.damage.confirmSound(reports);
         } catch (DamagedData e) {
@@ -92,6 +87,26 @@ public final class FileScan implements AutoCloseable {
         } catch (DamagedSnapshot e) {
             LOG.error("{}; it was renamed, and the member saves another one", e.getMessage());
             setup.renewSnapshot.run();
+        }
+    }
+
+    private void checkLog() throws IOException {
+        Storage storage = setup.storage;
+        try {
+            storage.log()
+                    .verify(
+                            storage.snapshots()
+                                    .newest()
+                                    .map(found -> found.meta().index())
+                                    .orElse(0L),
+                            this::pace);
+        } catch (DamagedData e) {
+            try {
+                storage.saveLogEnd();
+            } catch (IOException unsaved) {
+                LOG.warn("cannot save the end of the WAL: {}", Reason.of(unsaved));
+            }
+            throw e;
         }
     }
 
