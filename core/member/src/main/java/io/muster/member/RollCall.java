@@ -4,6 +4,7 @@ import io.muster.consensus.FrameKind;
 import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.host.loop.Scheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,9 @@ import java.util.function.Supplier;
 /// Finds the members that count toward a quorum now, by asking them. An open connection does not show that: its member
 /// may be frozen, may have lost its disk, or may be cut off from the leader.
 final class RollCall {
+    // A member whose WAL hangs acknowledges nothing, although its other threads respond.
+    private static final Duration STALL = Duration.ofSeconds(1);
+
     private static final int FIRST_VERSION = 4;
 
     private final long self;
@@ -147,6 +151,8 @@ final class RollCall {
     }
 
     private boolean isActive() {
-        return engine.counts() && engine.status().leaderId() != 0;
+        return engine.counts()
+                && engine.status().leaderId() != 0
+                && engine.diskWait().compareTo(STALL) < 0;
     }
 }
