@@ -35,7 +35,7 @@ record Side(
 
     /// What this member takes over from another one of its side, which may be outdated.
     Precedence learnsFrom(Side other) {
-        if (removed.contains(other.member)) {
+        if (removed.contains(other.member) || !members.contains(other.member)) {
             return Precedence.NONE;
         }
         Precedence.Fence fence = other.precedence.fence();

@@ -1,6 +1,7 @@
 package io.muster.member.peer;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.consensus.FrameKind;
 import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
@@ -186,7 +187,14 @@ public final class SocketLinks implements PeerLinks {
 
     private Consumer<ByteBuffer> newReturnReceiver(long from) {
         FrameReceiver ofConnection = receiver.forReturnPath();
-        return frame -> received(from, frame, ofConnection);
+        // The sender has shown no client certificate on this connection, so it may not propose or append.
+        return frame -> {
+            int start = frame.position();
+            if (FrameKind.isUrgent(frame.get(start))
+                    || (frame.remaining() > 1 && FrameKind.isFollowerResponse(frame, start))) {
+                received(from, frame, ofConnection);
+            }
+        };
     }
 
     private synchronized boolean welcome(Hello hello) {
