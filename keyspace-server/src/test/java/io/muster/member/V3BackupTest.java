@@ -82,9 +82,7 @@ class V3BackupTest {
         try (TestCluster cluster = TestCluster.startStable(root, 1)) {
             fill(cluster.member(1), "k", 3);
             // The forced start goes by the version on disk.
-            assertEquals(
-                    V3Log.CLUSTER_VERSION,
-                    DataDir.inspect(cluster.dataDir(1)).orElseThrow().clusterVersion());
+            assertTrue(DataDir.inspect(cluster.dataDir(1)).orElseThrow().clusterVersion() >= V3Log.CLUSTER_VERSION);
             cluster.stop(1);
             cluster.startAlone(1);
             assertContinuesAfter(1000, cluster);

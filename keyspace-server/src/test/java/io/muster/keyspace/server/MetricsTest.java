@@ -157,9 +157,9 @@ class MetricsTest {
                 muster_cluster_version gauge
                 muster_cluster_version_supported gauge
                 muster_data_confirmed_index gauge
+                muster_data_damaged gauge
                 muster_disk_free_bytes gauge
                 muster_disk_wait_seconds gauge
-                muster_data_damaged gauge
                 muster_diverged_members gauge
                 muster_limit gauge
                 muster_limit_refused_total counter
