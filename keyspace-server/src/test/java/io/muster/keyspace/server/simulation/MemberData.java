@@ -7,6 +7,7 @@ import io.muster.keyspace.store.RestoredIndex;
 import io.muster.member.MemoryV3Disk;
 import io.muster.member.StoredState;
 import io.muster.mvcc.backend.MemoryBackend;
+import io.muster.storage.History;
 import io.muster.storage.LogRecord;
 import io.muster.storage.MemberFiles;
 import io.muster.storage.MemberIdentity;
@@ -125,9 +126,10 @@ final class MemberData {
         }
     }
 
-    /// Whether it has a log of a cluster that can repair it.
+    /// Whether it knows that it belongs to a history that can repair it.
     boolean knowsRepairs() {
-        return record.hasLog() && files.identity().clusterVersion() >= RepairGrant.CLUSTER_VERSION;
+        return files.history().filter(History::hasId).isPresent()
+                && files.identity().clusterVersion() >= RepairGrant.CLUSTER_VERSION;
     }
 
     /// Whether it has damage that its member knows of, or that a check must find.

@@ -103,7 +103,13 @@ final class Recovery {
         world.members().stream().filter(inUse.negate()).forEach(SimulatedMember::kill);
         // A member believes another history that it was removed.
         if (world.histories().all().stream().allMatch(other -> other == kept || !hasRemoved(other))) {
-            await("the members with the same data do not agree", () -> agree(kept, sharing(kept)));
+            await(
+                    "the members with the same data do not agree",
+                    () -> agree(
+                            kept,
+                            sharing(kept).stream()
+                                    .filter(member -> !awaitsOtherRepair(kept, member))
+                                    .toList()));
             await("a member of another history does not stop", () -> oddOnesHaveStopped(kept));
         }
         for (SimulatedMember member : members(kept)) {
@@ -200,6 +206,13 @@ final class Recovery {
                         .allMatch(member -> member.history() == history
                                 && member.applied() == history.log().last()
                                 && world.clients().hasToldAll(member));
+    }
+
+    // Repairs run one at a time. A member that has lost the history returns its grant only once it is emptied.
+    private boolean awaitsOtherRepair(SimulatedHistory history, SimulatedMember member) {
+        SimulatedMember holder =
+                world.member(history.log().image().cluster().repair().member());
+        return member.data().isSpoiled() && !member.isRunning() && holder != null && holder.history() != history;
     }
 
     private boolean isRepaired(SimulatedHistory history) {

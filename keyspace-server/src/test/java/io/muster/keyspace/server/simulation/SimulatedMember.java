@@ -7,7 +7,6 @@ import io.muster.consensus.Promise;
 import io.muster.host.loop.SimulatedProcess;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.RepairGrant;
 import io.muster.member.Machine;
 import io.muster.member.Member;
 import io.muster.member.MemberProbe;
@@ -204,9 +203,8 @@ final class SimulatedMember {
         end(started);
         String refusal = "member " + id() + " does not start: " + cause.getMessage();
         boolean tooOld = isTooOld(refusal);
-        // Only a member that has never seen the cluster version of repairs needs the operator.
-        boolean beforeRepairs =
-                data.isSpoiled() && data.files().identity().clusterVersion() < RepairGrant.CLUSTER_VERSION;
+        // A repair needs its cluster version, and a history ID, without which it could cross histories.
+        boolean beforeRepairs = data.isSpoiled() && !data.knowsRepairs();
         if (!beforeRepairs && !tooOld) {
             throw new Violation(refusal);
         }
