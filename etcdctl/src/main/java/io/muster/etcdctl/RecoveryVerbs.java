@@ -11,7 +11,8 @@ final class RecoveryVerbs {
     static final Flag DATA_DIR = Flag.text("data-dir", "data directory of the stopped member");
     static final Flag WAL_DIR = Flag.text("wal-dir", "dedicated WAL directory, if the member has one");
     static final Flag YES = Flag.toggle("yes", "back up and change the directory; without it, only report");
-    static final Flag SALVAGE = Flag.toggle("salvage", "if files are damaged, keep what can be read and list what is lost");
+    static final Flag SALVAGE =
+            Flag.toggle("salvage", "if files are damaged, keep what can be read and list what is lost");
     static final Flag PEER_CERT = Flag.text("peer-cert-file", "TLS certificate for asking the other members");
     static final Flag PEER_KEY = Flag.text("peer-key-file", "private key for --peer-cert-file");
     static final Flag PEER_CA = Flag.text("peer-trusted-ca-file", "CA bundle that verifies the other members");
