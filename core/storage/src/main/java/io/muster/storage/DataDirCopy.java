@@ -55,8 +55,10 @@ public final class DataDirCopy {
             if (withV3) {
                 v3.open();
             }
+            Path wal = walDir != null ? walDir : MemberDir.find(dataDir, "wal");
+            new ClosedMarks(wal, new FileDisk()).copyTo(member.resolve("wal"));
             // the newest first, because older ones do not change
-            copyFiles(walDir != null ? walDir : MemberDir.find(dataDir, "wal"), ".log", member.resolve("wal"));
+            copyFiles(wal, ".log", member.resolve("wal"));
             v3.copyTo(member.resolve("v3"));
         }
     }

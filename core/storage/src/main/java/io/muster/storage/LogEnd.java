@@ -8,9 +8,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
-/// A position up to which the WAL was durable. It is saved at a clean stop and with found damage, because a WAL that
-// was shortened afterwards
-/// looks like one whose last write was interrupted. The WAL only grows, so an outdated position is still a lower bound.
+/// A position up to which the WAL was durable. It is saved at a clean stop and when damage is found, because a WAL that
+/// was shortened afterwards looks like one whose last write was interrupted. The WAL only grows, so an outdated
+/// position is still a lower bound.
 ///
 /// @param sequence the number of the segment
 /// @param offset the position after the last record in that segment

@@ -67,7 +67,9 @@ final class LogLocation {
         Path last = saved.orElse(inside);
         Optional<Path> found = newestSegment(wanted, disk);
         Optional<Path> known = newestSegment(last, disk);
-        if (found.isEmpty() && known.isEmpty()) {
+        // A member that has reported the loss while it ran had its disk mounted.
+        boolean reported = Files.exists(MemberDir.find(dataDir, Quarantine.MARK)) && Files.isDirectory(wanted);
+        if (found.isEmpty() && known.isEmpty() && !reported) {
             Path missing = Files.exists(wanted)
                     ? wanted
                     : walDir != null ? walDir : MemberDir.in(dataDir).resolve("wal");

@@ -1,5 +1,6 @@
 package io.muster.storage;
 
+import io.muster.keyspace.membership.RepairGrant;
 import io.muster.storage.Disk.OpenFile;
 import io.muster.storage.RecordCodec.Placed;
 import io.muster.storage.WriteAheadLog.ClosedSegment;
@@ -94,15 +95,20 @@ final class LogReader {
                 .filter(name -> name.endsWith(SUFFIX))
                 .map(directory::resolve)
                 .toList();
+        Path unwritten = null;
         long newestSequence = paths.isEmpty() ? 0 : sequenceOf(paths.getLast());
         if (paths.isEmpty()) {
             if (wasThere(0)) {
-                throw new UnusableDataDir("the log in " + files.wal() + " is gone, though the member had one: mount its"
-                        + " disk, name its directory with --wal-dir, or restore it" + UnusableDataDir.OR_REJOIN);
+                throw new DamagedData(
+                        "the log in " + files.wal() + " is gone, though the member had one",
+                        ": mount its disk, name its directory with --wal-dir, or restore it"
+                                + UnusableDataDir.OR_REJOIN,
+                        null);
             }
         } else if (newestSequence < savedEnd.sequence()) {
             throw savedEnd.notReached(directory, "is missing");
-        } else if (removeIfEmpty(paths)) {
+        } else if (isUnwritten(paths)) {
+            unwritten = paths.getLast();
             paths = paths.subList(0, paths.size() - 1);
         }
         int first = firstNeeded(paths);
@@ -127,13 +133,19 @@ final class LogReader {
             }
         }
         checkReaches(directory);
+        if (!paths.isEmpty()) {
+            checkIsNewest(paths.getLast(), tail == null ? closed.getLast().end() : tail.end(), tail);
+        }
+        if (unwritten != null) {
+            disk.delete(unwritten);
+        }
         index.flushed();
         long nextSequence = paths.isEmpty() ? 1 : sequenceOf(paths.getLast()) + 1;
         return new Contents(votes, entries, index, committed, lastIndex, closed, tail, nextSequence);
     }
 
     // The newest segment may have been created by a process that ended before any record in it was durable.
-    private boolean removeIfEmpty(List<Path> paths) throws IOException {
+    private boolean isUnwritten(List<Path> paths) throws IOException {
         Path newest = paths.getLast();
         try (OpenFile file = disk.open(newest)) {
             if (recordAt(file, 0) != null || !scan(newest, file, true).records().isEmpty()) {
@@ -143,7 +155,6 @@ final class LogReader {
         if (paths.size() == 1 && wasThere(sequenceOf(newest))) {
             throw DamagedData.ofLog("log file " + newest + " is damaged at offset 0: it has no records", "it");
         }
-        disk.delete(newest);
         return true;
     }
 
@@ -201,6 +212,18 @@ final class LogReader {
         return snapshotIndex > 0 || newestSequence > 1 || (newestSequence == 1 && files.hadLog());
     }
 
+    private void checkIsNewest(Path segment, int end, @Nullable Tail tail) throws IOException {
+        if (new ClosedMarks(files.wal(), disk).has(segment, end)) {
+            if (tail != null) {
+                tail.file().close();
+            }
+            throw DamagedData.ofLog(
+                    "log file " + files.wal().resolve(WriteAheadLog.segmentName(sequenceOf(segment) + 1))
+                            + " is missing or empty, but it has had records",
+                    "it");
+        }
+    }
+
     private void checkIsNext(Path path, long newerSequence) {
         if (sequenceOf(path) != newerSequence - 1) {
             throw DamagedData.ofLog(
@@ -221,10 +244,19 @@ final class LogReader {
         if (sequenceOf(path) == savedEnd.sequence() && scan.end() < savedEnd.offset()) {
             throw savedEnd.notReached(files.wal(), "is truncated or damaged at offset " + scan.end());
         }
+        // No crash shortens a segment. Like etcd, a member that no other can repair still continues without the record.
+        if (scan.torn() && hasPeersForRepair() && new TornWrite(bytes, scan.end()).isCutOff()) {
+            throw DamagedData.ofLog("log file " + path + " is truncated after offset " + scan.end(), "it");
+        }
         if (last && !scan.records().isEmpty()) {
             makeDurable(path, file, bytes, scan);
         }
         return scan;
+    }
+
+    private boolean hasPeersForRepair() {
+        return files.identity().members().size() > 2
+                && files.identity().clusterVersion() >= RepairGrant.CLUSTER_VERSION;
     }
 
     // A process may be killed, or halt because it could not force its last batch. That batch is then in the

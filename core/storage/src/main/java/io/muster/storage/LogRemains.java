@@ -31,6 +31,7 @@ public final class LogRemains {
     private final List<String> damage = new ArrayList<>();
     private final LogEnd savedEnd;
     private LogRecord.@Nullable Head head;
+    private @Nullable Place newest;
     private long term;
     private long committed;
     private long lastIndex;
@@ -67,6 +68,10 @@ public final class LogRemains {
         }
         if (previous < savedEnd.sequence() || (log.head == null && log.term == 0 && log.damage.isEmpty())) {
             log.missing(directory.resolve(WriteAheadLog.segmentName(Math.max(1, savedEnd.sequence()))));
+        } else if (log.newest != null
+                && new ClosedMarks(directory, new FileDisk()).has(log.newest.file(), log.newest.end())) {
+            log.damage.add("the log file after " + log.newest.file() + " is missing or empty");
+            log.hide(Integer.MAX_VALUE);
         }
         return log;
     }
@@ -157,7 +162,8 @@ public final class LogRemains {
     // The same judgement as at a start.
     private static boolean endsInTornWrite(Path path, ByteBuffer segment, boolean last, int durable) {
         try {
-            return SegmentScan.read(path, segment, last, Long.MAX_VALUE).end() >= durable;
+            SegmentScan scan = SegmentScan.read(path, segment, last, Long.MAX_VALUE);
+            return scan.end() >= durable && !(scan.torn() && new TornWrite(segment, scan.end()).isCutOff());
         } catch (UnusableDataDir _) {
             return false;
         }
@@ -211,6 +217,7 @@ public final class LogRemains {
     }
 
     private void accept(LogRecord record, Path path, int start, int end) {
+        newest = new Place(path, start, end, term);
         switch (record) {
             case LogRecord.Head found -> checkHead(found, path);
             case LogRecord.Vote vote -> term = Math.max(term, vote.term());

@@ -16,8 +16,9 @@ import org.slf4j.LoggerFactory;
 /// The file `member/damaged` and the folder `member/quarantine`. A directory on another file system gets a folder
 /// `quarantine` of its own, so nothing is copied.
 record Quarantine(Path member, Path wal) implements DamageFiles {
+    static final String MARK = "damaged";
+
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
-    private static final String MARK = "damaged";
     private static final String FOLDER = "quarantine";
     // A received copy takes about twice its size until it is loaded.
     private static final int COPIES = 2;

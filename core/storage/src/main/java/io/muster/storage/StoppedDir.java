@@ -158,7 +158,9 @@ public final class StoppedDir implements AutoCloseable {
                 .ifPresent(backups::add);
         if (walDir != null) {
             List<Path> old = list(walDir).stream()
-                    .filter(file -> file.getFileName().toString().matches("muster|[-\\p{XDigit}]{16,}\\.(log|wal)"))
+                    .filter(file -> file.getFileName()
+                            .toString()
+                            .matches("muster|[-\\p{XDigit}]{16,}\\.(log|wal|closed-at-\\d+)"))
                     .toList();
             setAside(old, walDir.resolve(backupName(now))).ifPresent(backups::add);
             for (Path file : list(MemberDir.in(made).resolve("wal"))) {

@@ -41,6 +41,11 @@ record TornWrite(ByteBuffer segment, int start) {
         return true;
     }
 
+    /// Whether the file ends within the record.
+    boolean isCutOff() {
+        return start + RecordCodec.HEADER > segment.limit() || (!lacksHeader() && paddedEnd() > segment.limit());
+    }
+
     /// Whether the rest of the segment has no record, although a bit may have flipped in it.
     boolean isBlank() {
         return isBlankUpTo(segment.limit());

@@ -36,6 +36,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final MemberIdentity identity;
     private final SegmentSizes sizes;
     private final SegmentAllocator next;
+    private final ClosedMarks marks;
     private final EntryIndex entries;
 
     // Closed segments, oldest first, for pruning. They are their own lock.
@@ -69,6 +70,7 @@ public final class WriteAheadLog implements AutoCloseable {
         this.identity = files.identity();
         this.sizes = sizes;
         this.next = new SegmentAllocator(directory, disk);
+        this.marks = new ClosedMarks(directory, disk);
         this.closed = new ArrayList<>(contents.closed());
         this.entries = contents.index();
         this.vote = LogRecord.Vote.last(contents.votes());
@@ -84,12 +86,19 @@ public final class WriteAheadLog implements AutoCloseable {
             this.position = tail.end();
             this.durableEnd = new LogEnd(sequence, position);
         } else {
+            if (contents.isNothing()) {
+                marks.clear();
+            }
             this.sequence = contents.nextSequence();
             this.path = segmentPath(sequence);
             this.capacity = sizes.first();
             this.file = next.take(path, capacity);
             beginSegment();
             flush();
+        }
+        // A crash may have come before the mark, and earlier releases wrote none.
+        if (!closed.isEmpty() && closed.getLast().end() > 0) {
+            marks.add(closed.getLast().path(), closed.getLast().end());
         }
     }
 
@@ -175,6 +184,7 @@ public final class WriteAheadLog implements AutoCloseable {
         durableEnd = new LogEnd(sequence, position);
         entries.flushed();
         if (justClosed != null) {
+            marks.add(justClosed.path(), justClosed.end());
             synchronized (closed) {
                 closed.add(justClosed);
             }

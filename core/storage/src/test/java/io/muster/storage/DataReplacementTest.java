@@ -11,8 +11,10 @@ import io.muster.keyspace.membership.RepairGrant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +26,11 @@ class DataReplacementTest {
     private static final LogRecord.Vote VOTE = new LogRecord.Vote(5, 9);
     private static final History HISTORY = History.assigned(0xABC);
     private static final MemberIdentity IDENTITY = new MemberIdentity(
-                    0xC1, 7, List.of(new MemberInfo(7, "m7", List.of("http://m7:2380"), List.of())))
+                    0xC1,
+                    7,
+                    LongStream.of(7, 8, 9)
+                            .mapToObj(id -> new MemberInfo(id, "m" + id, List.of("http://m" + id), List.of()))
+                            .toList())
             .raisedTo(RepairGrant.CLUSTER_VERSION);
 
     @TempDir
@@ -94,6 +100,32 @@ class DataReplacementTest {
                     .finding();
             assertTrue(finding.contains(segment(sequence) + " is damaged at offset"), finding);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "emptied", "zeroed", "truncated"})
+    void theLossOfTheNewestSegmentIsDamageAfterACrash(String loss) throws IOException {
+        fill().close();
+        Files.delete(member("wal-end"));
+        byte[] sound = Files.readAllBytes(segment(2));
+        switch (loss) {
+            case "deleted" -> Files.delete(segment(2));
+            case "emptied" -> Files.write(segment(2), new byte[0]);
+            case "zeroed" -> Files.write(segment(2), new byte[sound.length]);
+            default -> Files.write(segment(2), Arrays.copyOf(sound, 1024));
+        }
+
+        for (int start = 0; start < 2; start++) {
+            try (DataDir files = files()) {
+                String finding =
+                        assertThrows(DamagedData.class, () -> open(files)).finding();
+                assertTrue(finding.startsWith("log file " + segment(2) + " is "), finding);
+            }
+        }
+        assertFalse(
+                new MemberRemains(root.resolve("data"), null, _ -> {}).damage().isEmpty());
+        beginRepair();
+        open().close();
     }
 
     @Test
@@ -177,7 +209,11 @@ class DataReplacementTest {
     }
 
     private Storage open() {
-        return Storage.open(files(), new FileDisk(), new SegmentSizes(4096, 8192), Retention.DEFAULT);
+        return open(files());
+    }
+
+    private static Storage open(DataDir files) {
+        return Storage.open(files, new FileDisk(), new SegmentSizes(4096, 8192), Retention.DEFAULT);
     }
 
     private DataDir files() {

@@ -159,7 +159,7 @@ class RetentionTest {
     // What is being prepared for the future is none of the past.
     private List<Path> files(String folder) throws IOException {
         try (Stream<Path> files = Files.list(root.resolve("member").resolve(folder))) {
-            return files.filter(file -> !file.toString().endsWith(".tmp"))
+            return files.filter(file -> file.toString().matches(".*\\.(log|snap|broken)"))
                     .sorted()
                     .toList();
         }

@@ -36,7 +36,9 @@ class RotTest {
         for (int flip = 0; flip < FLIPS; flip++) {
             SimulatedDisk disk = written();
             Path directory = root.resolve(random.nextInt(4) == 0 ? "member/snap" : "member/wal");
-            List<String> names = disk.list(directory);
+            List<String> names = disk.list(directory).stream()
+                    .filter(name -> !name.contains(".closed-at-"))
+                    .toList();
             Path file = directory.resolve(names.get(random.nextInt(names.size())));
             int offset = random.nextInt((int) disk.open(file).size());
             disk.file(file).rot(offset, (byte) (1 << random.nextInt(8)));

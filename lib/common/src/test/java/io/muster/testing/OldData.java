@@ -41,8 +41,8 @@ public final class OldData {
 
     public static final String OF_94C3118F = "muster-94c3118f.zip";
 
-    /// The same of release 4bb08aa4, with v3 data. `keys.db` is from `snapshot save`, and `listing-v3.json` has all v3
-    // keys.
+    /// The same of release 4bb08aa4, with v3 data. `keys.db` is from `snapshot save`, and `listing-v3.json` has
+    /// all v3 keys.
     public static final String OF_4BB08AA4 = "muster-4bb08aa4.zip";
 
     private OldData() {}
