@@ -141,8 +141,8 @@ public final class KeyspaceServer implements RunningServer {
 
     private synchronized void stopServing() {
         if (serving) {
-            serving = false;
             current.close();
+            serving = false;
         }
     }
 

@@ -81,7 +81,8 @@ public final class DamageWatch {
 
             @Override
             public void halt(String line, Throwable fault) {
-                Optional<DamagedData> damage = V3Damage.behind(fault);
+                // Without memory, no further class could be loaded.
+                Optional<DamagedData> damage = fault instanceof Error ? Optional.empty() : V3Damage.behind(fault);
                 damage.ifPresent(DamageWatch.this::found);
                 if (damage.isPresent() && isRepairable()) {
                     need.complete(new RepairNeed(damage.get().finding(), false));
