@@ -115,7 +115,7 @@ final class ClusterChecks {
     private void versions() {
         Map<String, List<String>> members = new TreeMap<>();
         for (Observed each : cluster.members()) {
-            if (each.figures() != null) {
+            if (each.figures() != null && !each.figures().damaged()) {
                 String limit = each.vitals()
                         .map(known -> " up to cluster version " + known.maxVersion())
                         .orElse("");
