@@ -3,16 +3,16 @@ package io.muster.member;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.host.process.ProcessMeters;
 import io.muster.member.repair.FileScan;
+import io.muster.member.repair.RepairArbiter;
 import io.muster.member.repair.RepairContext;
 import io.muster.member.repair.RepairFrame;
-import io.muster.member.repair.RepairGrants;
 import io.muster.member.repair.RepairRequests;
 import io.muster.storage.Storage;
 import java.time.Duration;
 
 /// A running member's tasks for damaged files: its own checks and requests, and its responses to other members.
 final class RepairTasks {
-    final RepairGrants grants;
+    final RepairArbiter grants;
 
     private final RepairContext context;
     private final RepairRequests requests;
@@ -21,7 +21,7 @@ final class RepairTasks {
     /// @param scanPause the least pause between two checks of the files
     RepairTasks(RepairContext context, Storage storage, V3Replica v3, Duration scanPause, MeterRegistry meters) {
         this.context = context;
-        this.grants = new RepairGrants(context);
+        this.grants = new RepairArbiter(context);
         this.requests = new RepairRequests(context, grants);
         this.scan = new FileScan(
                 new FileScan.Setup(

@@ -15,13 +15,13 @@ public final class RepairRequests {
     private static final int REQUESTS_PER_HANDOVER = 4;
 
     private final RepairContext member;
-    private final RepairGrants others;
+    private final RepairArbiter others;
 
     private long askedNanos;
     private long requests;
     private volatile boolean ending;
 
-    public RepairRequests(RepairContext member, RepairGrants others) {
+    public RepairRequests(RepairContext member, RepairArbiter others) {
         this.member = member;
         this.others = others;
     }

@@ -3,7 +3,7 @@
 /// 1. `FileScan`, a read or a start finds the damage. `DamageWatch` remembers it.
 /// 2. A member that can still run keeps serving. `RepairRequests` asks the leader whether it may stop.
 /// 3. The stopped member opens only its peer links, and asks for a grant (`RepairWait`).
-/// 4. The leader commits the grant (`RepairGrants`). The member acknowledges nothing meanwhile, so a quorum without it
+/// 4. The leader commits the grant (`RepairArbiter`). The member acknowledges nothing meanwhile, so a quorum without it
 ///    then has every committed entry.
 /// 5. The member sets its files aside and starts as one that has lost its disk. It returns the grant once it counts.
 @NullMarked

@@ -30,7 +30,7 @@ final class PlantedRepairBugs {
                 bug(
                         "uncommitted-grant",
                         "The leader grants a repair without a quorum.",
-                        Mutation.callBecomes("member.repair.RepairGrants", "grant", "equals", code -> code.pop()
+                        Mutation.callBecomes("member.repair.RepairArbiter", "grant", "equals", code -> code.pop()
                                 .pop()
                                 .iconst_1())),
                 bug(

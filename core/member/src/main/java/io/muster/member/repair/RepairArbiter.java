@@ -11,8 +11,8 @@ import org.slf4j.LoggerFactory;
 
 /// Handles the requests of damaged members. Every member notes them, and the leader responds. For the engine's thread,
 /// unless stated otherwise.
-public final class RepairGrants {
-    private static final Logger LOG = LoggerFactory.getLogger(RepairGrants.class);
+public final class RepairArbiter {
+    private static final Logger LOG = LoggerFactory.getLogger(RepairArbiter.class);
 
     // A request counts for this many pauses between requests.
     private static final int PAUSES_VALID = 4;
@@ -27,7 +27,7 @@ public final class RepairGrants {
     private long invited;
     private long invitedNanos;
 
-    public RepairGrants(RepairContext member) {
+    public RepairArbiter(RepairContext member) {
         this.member = member;
     }
 
