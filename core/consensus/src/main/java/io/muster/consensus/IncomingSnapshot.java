@@ -184,7 +184,9 @@ final class IncomingSnapshot {
     private boolean hasSpace(long bytes) throws IOException {
         boolean fits = storage.freeSpace().measure() > bytes + storage.log().nextSegmentBytes();
         if (!fits && !lacksSpace) {
-            LOG.warn("the leader's snapshot waits for {} bytes of free space", bytes);
+            LOG.warn(
+                    "the leader's snapshot waits for {} bytes of free space, in the data and WAL directories",
+                    bytes + storage.log().nextSegmentBytes());
         }
         lacksSpace = !fits;
         return fits;
