@@ -171,14 +171,22 @@ class SalvageTest {
     }
 
     @Test
-    void aDamagedValueOfARecentPutComesFromTheLog() throws IOException {
+    void aPutInTheLogIsNoSubstituteBecauseItMayHaveBeenRefused() throws IOException {
         member.pruneLog();
         member.flipIn(".blob", member.v3Value("recent").substring(100, 120));
 
         Outcome outcome = member.salvage();
+        outcome.assertLists("lost:        v3 key \"recent\"");
+        assertEquals(List.of("recent"), outcome.differing());
+    }
 
-        outcome.assertLists("check:       v3 key \"recent\" has the value of its last put");
-        assertEquals(List.of(), outcome.differing());
+    @Test
+    void aLostFileOfValuesCostsOnlyItsOwn() throws IOException {
+        member.pruneLog();
+        Files.delete(member.tables("values").getFirst());
+
+        Outcome outcome = member.salvage();
+        assertTrue(outcome.differing().size() < DamagedMember.SMALL_KEYS / 4, outcome.report());
     }
 
     @ParameterizedTest

@@ -91,29 +91,31 @@ public final class StoreRescue {
 
     /// Fills an empty backend, and does not flush it.
     ///
-    /// @param spare an earlier state of the same store, which may have values that this one has lost
+    /// @param spares possibly outdated rows of the same store, which may have values or the root user that it has
+    // lost
     /// @param placeholder stands for each unreadable value, so that later entries find the key as they first did
-    public Rescued into(Backend target, TableReader spare, ByteString placeholder, LongConsumer afterBytes) {
+    public Rescued into(Backend target, List<TableReader> spares, ByteString placeholder, LongConsumer afterBytes) {
         StoreLoader loader =
                 new StoreLoader(target, state == null ? -1 : state.totals().compactRevision());
         Set<Long> usedLeases = new TreeSet<>();
-        KeyRescue keys = new KeyRescue(rows, new ReadableRows(spare), placeholder, new KeyRescue.Target() {
-            @Override
-            public void put(int sub, KeyValue version) {
-                loader.put(sub, version);
-                usedLeases.add(version.getLease());
-                afterBytes.accept(version.getSerializedSize());
-            }
+        KeyRescue keys = new KeyRescue(
+                rows, spares.stream().map(ReadableRows::new).toList(), placeholder, new KeyRescue.Target() {
+                    @Override
+                    public void put(int sub, KeyValue version) {
+                        loader.put(sub, version);
+                        usedLeases.add(version.getLease());
+                        afterBytes.accept(version.getSerializedSize());
+                    }
 
-            @Override
-            public void delete(long revision, int sub, ByteString key) {
-                loader.delete(revision, sub, key);
-            }
-        });
+                    @Override
+                    public void delete(long revision, int sub, ByteString key) {
+                        loader.delete(revision, sub, key);
+                    }
+                });
         keys.run();
         usedLeases.remove(0L);
         boolean lostLeases = copyLeases(loader, usedLeases);
-        boolean lostAuth = copyAuth(target);
+        boolean lostAuth = copyAuth(target, spares);
         MvccStore store = loader.finish(
                 Math.max(keys.revision(), state == null ? 0 : state.totals().revision()),
                 state == null ? List.of() : state.alarms().active());
@@ -160,26 +162,36 @@ public final class StoreRescue {
     }
 
     /// Returns whether some rows were lost. Authentication is then enabled only if root can still log in.
-    private boolean copyAuth(Backend target) {
+    private boolean copyAuth(Backend target, List<TableReader> spares) {
         Overlay auth = new Overlay(target);
         boolean lost = !rows.forEach(Table.AUTH, row -> auth.put(Table.AUTH, row.key(), row.value()))
                 .isEmpty();
         if (lost) {
             AuthState readable = AuthState.load(auth);
             StoredUser root = readable.user(AuthState.ROOT);
+            // An earlier password is safer than no authentication. Other users may have been deleted since.
+            for (TableReader spare : spares.reversed()) {
+                root = root != null ? root : rootIn(spare);
+            }
             // With a user, the revision is above 1, unless the switch is lost.
             boolean enabled = root != null
                     && root.getRolesList().contains(AuthState.ROOT)
                     && (readable.enabled() || readable.revision() == 1);
-            long revision = readable.revision();
+            long revision = Math.max(readable.revision(), root == null ? 0 : root.getPasswordRevision());
             for (String name : readable.userNames()) {
                 StoredUser user = readable.user(name);
                 revision = Math.max(revision, user == null ? 0 : user.getPasswordRevision());
             }
             var setting = StoredAuth.newBuilder().setEnabled(enabled).setRevision(revision + 1);
-            AuthState.write(auth, setting.build(), List.of(), List.of());
+            AuthState.write(auth, setting.build(), root == null ? List.of() : List.of(root), List.of());
         }
         target.write(auth.mutations());
         return lost;
+    }
+
+    private static @Nullable StoredUser rootIn(TableReader spare) {
+        Overlay readable = new Overlay(NoRows.INSTANCE);
+        var _ = new ReadableRows(spare).forEach(Table.AUTH, row -> readable.put(Table.AUTH, row.key(), row.value()));
+        return AuthState.load(readable).user(AuthState.ROOT);
     }
 }

@@ -24,6 +24,7 @@ public final class DamagedFiles implements TableReader, AutoCloseable {
     private final @Nullable Path directory;
     private @Nullable Database database;
     private boolean rebuilt;
+    private @Nullable DamagedFiles unlisted;
 
     /// @param root a copy of the directory of a [RocksDirectory]; it need not exist
     public DamagedFiles(Path root) throws IOException {
@@ -58,6 +59,20 @@ public final class DamagedFiles implements TableReader, AutoCloseable {
         if (hasUnlistedTables() && !listedTables().stream().allMatch(name -> Files.exists(found.resolve(name)))) {
             ignoreManifest();
         }
+    }
+
+    private DamagedFiles(DamagedFiles listed) throws IOException {
+        this.directory = listed.directory;
+        ignoreManifest();
+    }
+
+    /// The rows of all files that can be opened, until [#close]. RocksDB reads nothing of a table if one of its listed
+    /// files is unusable, but the other files still have their rows, which may be outdated.
+    public TableReader anyFile() throws IOException {
+        if (!rebuilt && unlisted == null) {
+            unlisted = new DamagedFiles(this);
+        }
+        return unlisted == null ? this : unlisted;
     }
 
     /// Whether the MANIFEST lacks table files. It has then lost its end, or the member stopped while it wrote them.
@@ -105,6 +120,10 @@ public final class DamagedFiles implements TableReader, AutoCloseable {
 
     @Override
     public void close() {
+        if (unlisted != null) {
+            unlisted.close();
+            unlisted = null;
+        }
         if (database != null) {
             database.close();
             database = null;

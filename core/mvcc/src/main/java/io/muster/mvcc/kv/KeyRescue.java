@@ -28,18 +28,18 @@ public final class KeyRescue {
     public record LostKey(long modRevision, int valueBytes, long lease) {}
 
     private final ReadableRows rows;
-    private final ReadableRows spare;
+    private final List<ReadableRows> spares;
     private final ByteString placeholder;
     private final Target target;
     private final NavigableMap<ByteString, LostKey> lost = new TreeMap<>(KeyRange.ORDER);
     private List<Gap> unknown = List.of();
     private long revision;
 
-    /// @param spare an earlier state of the same store, for values
+    /// @param spares possibly outdated rows of the same store. They serve for values, which never change.
     /// @param placeholder the value that the target gets in place of an unreadable one
-    public KeyRescue(ReadableRows rows, ReadableRows spare, ByteString placeholder, Target target) {
+    public KeyRescue(ReadableRows rows, List<ReadableRows> spares, ByteString placeholder, Target target) {
         this.rows = rows;
-        this.spare = spare;
+        this.spares = spares;
         this.placeholder = placeholder;
         this.target = target;
     }
@@ -107,7 +107,9 @@ public final class KeyRescue {
             return ByteString.EMPTY;
         }
         byte[] value = rows.get(Table.VALUES, RowKeys.value(version));
-        value = value != null ? value : spare.get(Table.VALUES, RowKeys.value(version));
+        for (ReadableRows spare : spares) {
+            value = value != null ? value : spare.get(Table.VALUES, RowKeys.value(version));
+        }
         return value == null || value.length != version.valueBytes() ? null : ByteString.copyFrom(value);
     }
 }

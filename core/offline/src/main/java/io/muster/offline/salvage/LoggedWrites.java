@@ -78,12 +78,6 @@ final class LoggedWrites {
                         : Stream.of(operation));
     }
 
-    static Stream<PutRequest> puts(V3Command command) {
-        return command.hasPut()
-                ? Stream.of(command.getPut())
-                : operations(command.getTxn()).filter(RequestOp::hasRequestPut).map(RequestOp::getRequestPut);
-    }
-
     /// In double quotes, with `\xNN` for each byte that is not printable ASCII.
     static String quote(ByteString key) {
         StringBuilder text = new StringBuilder("\"");

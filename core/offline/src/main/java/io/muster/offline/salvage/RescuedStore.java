@@ -10,11 +10,9 @@ import io.muster.grpc.v3.AlarmType;
 import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.DeleteRangeRequest;
 import io.muster.grpc.v3.KeyValue;
-import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.RequestOp;
-import io.muster.keyspace.Command;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.StoreRescue;
@@ -23,11 +21,7 @@ import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.ReadableRows;
 import io.muster.mvcc.kv.KeyRescue.LostKey;
-import io.muster.storage.LogRecord;
-import io.muster.storage.LogRemains;
-import java.io.IOException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +38,6 @@ final class RescuedStore {
     private final MvccStore store;
     private final ByteString placeholder;
     private final LossReport report;
-    private final Map<ByteString, ByteString> logged = new HashMap<>();
     private final Set<String> doubtful = new LinkedHashSet<>();
     // Whether a command may have another outcome than it had at first.
     private boolean diverged;
@@ -61,28 +54,6 @@ final class RescuedStore {
                 || rescued.lostAuth();
         if (rescued.expectedKeys() >= 0 && keys != rescued.expectedKeys()) {
             report.doubtful("the v3 store had " + rescued.expectedKeys() + " keys, and " + keys + " were found");
-        }
-    }
-
-    /// Looks for the lost values in the entries that the damaged store had. The log does not tell whether a put has
-    /// succeeded, so the last one of the same size and lease is only likely to be right.
-    void searchLog(LogRemains log, long applied) throws IOException {
-        long index = 0;
-        for (LogRecord.Entry entry = rescued.lostKeys().isEmpty() ? null : log.after(0);
-                entry != null && entry.index() <= applied;
-                entry = log.after(index)) {
-            if (entry.index() != index + 1) {
-                logged.clear();
-            }
-            index = entry.index();
-            for (Command command : LoggedWrites.commands(entry.payload())) {
-                if (command instanceof Command.V3 v3) {
-                    LoggedWrites.puts(LoggedWrites.parse(v3)).forEach(this::consider);
-                }
-            }
-        }
-        if (index < applied) {
-            logged.clear();
         }
     }
 
@@ -124,18 +95,12 @@ final class RescuedStore {
             var auth = store.state().auth();
             report.lost(
                     "v3 users and roles, except the users " + auth.userNames() + " and the roles " + auth.roleNames());
+            if (auth.enabled()) {
+                report.doubtful("v3's root user may have an earlier password");
+            }
         }
         doubtful.forEach(write -> report.doubtful(write + " may have had another outcome"));
         store.continueAt(store.state().revision() + 1);
-    }
-
-    private void consider(PutRequest put) {
-        LostKey lost = rescued.lostKeys().get(put.getKey());
-        if (lost != null
-                && lost.valueBytes() == put.getValue().size()
-                && (put.getIgnoreLease() || lost.lease() == put.getLease())) {
-            logged.put(put.getKey(), put.getValue());
-        }
     }
 
     private boolean readsLostValue(Compare compare) {
@@ -159,15 +124,8 @@ final class RescuedStore {
             }
         }
         String name = "v3 key " + LoggedWrites.quote(key);
-        ByteString value = logged.get(key);
-        if (value != null
-                && succeeds(V3Command.newBuilder()
-                        .setPut(PutRequest.newBuilder()
-                                .setKey(key)
-                                .setValue(value)
-                                .setIgnoreLease(true)))) {
-            report.doubtful(name + " has the value of its last put in the log, which may have failed");
-        } else if (succeeds(V3Command.newBuilder()
+        // The log may still have puts of this key, but does not tell which of them were refused.
+        if (succeeds(V3Command.newBuilder()
                 .setDeleteRange(DeleteRangeRequest.newBuilder().setKey(key)))) {
             report.lost(name + " (revision " + lost.modRevision() + ", " + lost.valueBytes() + " bytes)");
         } else {

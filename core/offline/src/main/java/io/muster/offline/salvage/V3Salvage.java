@@ -12,6 +12,7 @@ import io.muster.mvcc.StoreRescue;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.DamagedStoreException;
+import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.disk.DamagedFiles;
 import io.muster.mvcc.disk.RocksDirectory;
 import io.muster.storage.MemberRemains;
@@ -102,7 +103,7 @@ final class V3Salvage {
                 report.doubtful("the v3 store's list of files was rebuilt. If a file was missing or obsolete, keys,"
                         + " leases and users may be outdated");
             }
-            return fromRows(rescue, applied);
+            return fromRows(rescue, files.anyFile(), applied);
         }
     }
 
@@ -130,18 +131,17 @@ final class V3Salvage {
     }
 
     /// @param applied -1 if unknown. All entries that the store may lack are then applied, some of them again.
-    private Built fromRows(StoreRescue rescue, long applied) throws IOException {
+    private Built fromRows(StoreRescue rescue, TableReader anyFile, long applied) throws IOException {
         Path path = room.resolve("rows");
         ByteString placeholder = ByteString.copyFromUtf8(UUID.randomUUID().toString());
         try (RocksDirectory directory = new RocksDirectory(path);
                 RocksDirectory spare = RocksDirectory.readOnly(room.resolve("log"))) {
             StoreRescue.Rescued rescued = rescue.into(
                     directory.current(),
-                    spare.current(),
+                    List.of(spare.current(), anyFile),
                     placeholder,
                     new ByteProgress("Salvaged", "v3 keys", progress));
             RescuedStore losses = new RescuedStore(rescued, placeholder, report);
-            losses.searchLog(remains.log(), applied);
             long from = applied < 0 ? flushedIndex() : applied;
             long last = reachFrom(from);
             replay(rescued.store(), startFor(from), from, last, losses::applied);
