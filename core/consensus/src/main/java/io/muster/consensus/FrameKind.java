@@ -69,6 +69,16 @@ public final class FrameKind {
     /// the history ID and a number. Needs cluster version 4.
     public static final byte REPAIR = 26;
 
+    /// Request of a member with an overdue keepalive. Contains the number, the milliseconds that the sender has waited
+    /// for its disk, the index of its group (8 bytes each) and the v3 command. Needs cluster version 4.
+    public static final byte KEEPALIVE = 32;
+
+    /// Response once that keepalive is applied. Contains the number and the response for the client.
+    public static final byte KEEPALIVE_APPLIED = 33;
+
+    /// Response once the sender has extended its timer of that lease. Contains the same.
+    public static final byte KEEPALIVE_EXTENDED = 34;
+
     private FrameKind() {}
 
     /// Whether frames of this kind may overtake all others. They are small, and their order does not matter.

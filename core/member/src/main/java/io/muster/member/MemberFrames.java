@@ -18,7 +18,8 @@ record MemberFrames(
         MemoryWatch memory,
         LearnerSync learners,
         RollCall rollCall,
-        RepairTasks repairs) {
+        RepairTasks repairs,
+        V3Replica v3) {
     /// @throws IllegalArgumentException when the frame is malformed
     void receive(long from, ByteBuffer frame) {
         try {
@@ -37,6 +38,8 @@ record MemberFrames(
                 case FrameKind.ROLL_CALL -> rollCall.asked(from, frame.getLong(), frame.getLong());
                 case FrameKind.ROLL_CALL_PRESENT -> rollCall.answered(from, frame.getLong(), frame.get() == 1);
                 case FrameKind.REPAIR -> repairs.received(from, RepairFrame.decode(frame));
+                case FrameKind.KEEPALIVE, FrameKind.KEEPALIVE_APPLIED, FrameKind.KEEPALIVE_EXTENDED ->
+                    v3.log().relay.receive(from, kind, frame);
                 default -> keyspace.receive(from, kind, frame);
             }
         } catch (BufferUnderflowException e) {

@@ -105,11 +105,13 @@ final class MemberParts {
         this.history = new OwnHistory(storage, store, engine);
         this.histories = new HistoryWatch(history, engine, links, store, keyspace, scheduler);
         this.v3 = new V3Replica(new V3Replica.Setup(
+                self,
                 machine,
                 storage,
                 engine,
                 store,
                 keyspace,
+                links,
                 patience,
                 this.settings.maxClusterVersion() < V3Log.CLUSTER_VERSION ? 0 : 2 * election.toNanos(),
                 this::raiseForV3,
@@ -205,7 +207,8 @@ final class MemberParts {
                                     memory,
                                     members.learners,
                                     members.rollCall,
-                                    repairs)::receive),
+                                    repairs,
+                                    v3)::receive),
                     meters);
         } catch (RuntimeException e) {
             v3.close();

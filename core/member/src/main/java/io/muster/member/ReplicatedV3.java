@@ -38,18 +38,30 @@ final class ReplicatedV3 implements V3Log {
     private final V3Replica.Setup setup;
     private final Scheduler scheduler;
     private final V3Applier applier;
+    final KeepAliveRelay relay;
     private volatile boolean caughtUp;
 
     ReplicatedV3(V3Replica.Setup setup, V3Applier applier) {
         this.setup = setup;
         this.scheduler = setup.machine().scheduler();
         this.applier = applier;
+        this.relay = new KeepAliveRelay(
+                setup.self(), setup.outbox(), setup.engine()::group, this::stall, this::proposeHere, scheduler);
     }
 
     @Override
     public CompletableFuture<Result<Message>> propose(V3Command command) {
+        return command.getLease().hasKeepAlive() ? relay.renew(command) : proposeHere(command);
+    }
+
+    @Override
+    public void relayKeepAlives(LeaseExtender extender) {
+        relay.tick(extender);
+    }
+
+    private CompletableFuture<Result<Message>> proposeHere(V3Command command) {
         if (!isCapable()) {
-            return onceCapable(() -> propose(command));
+            return onceCapable(() -> proposeHere(command));
         }
         boolean adds = adds(command);
         String obstacle = applier.obstacle();

@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.consensus.CheckpointInfo;
 import io.muster.consensus.CheckpointSink;
 import io.muster.consensus.CheckpointSource;
+import io.muster.consensus.Outbox;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -12,7 +13,6 @@ import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Mark;
 import io.muster.member.health.DigestLog;
 import io.muster.member.v3.V3Entry;
-import io.muster.member.v3.V3Log;
 import io.muster.storage.DamagedData;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
@@ -50,11 +50,13 @@ final class V3Replica {
     /// @param damaged records damage that a read has found
     /// @param inUse see [MemberStores#v3InUse]
     record Setup(
+            long self,
             Machine machine,
             Storage storage,
             RaftEngine engine,
             Store store,
             ReplicatedKeyspace keyspace,
+            Outbox outbox,
             long patienceNanos,
             long raiseNanos,
             Runnable raise,
@@ -92,7 +94,7 @@ final class V3Replica {
     }
 
     /// May be called from any thread.
-    V3Log log() {
+    ReplicatedV3 log() {
         ReplicatedV3 known = log;
         return known == null ? newLog() : known;
     }

@@ -52,6 +52,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -302,6 +303,11 @@ public final class TestCluster implements AutoCloseable {
     /// From now on nothing can be forced to a member's disk.
     public void breakDisk(long id) {
         disk(id).broken = true;
+    }
+
+    /// Lets the member's WAL hang until the latch opens.
+    public void hangDisk(long id, CountDownLatch until) {
+        disk(id).hung = until;
     }
 
     /// What is wrong with a member's disk.

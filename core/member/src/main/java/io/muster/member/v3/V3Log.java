@@ -3,6 +3,7 @@ package io.muster.member.v3;
 import com.google.protobuf.Message;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.LeaseKeepAliveResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.keyspace.access.Access;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A member's v3 store behind the Raft log. Every method may be called from any thread, and none blocks. Futures
@@ -37,8 +39,21 @@ public interface V3Log {
         void replaced(MvccState state);
     }
 
+    /// This member's timers of the leases.
+    interface LeaseExtender {
+        /// Calls `then` only if the lease exists, and this member will not let it expire within a TTL from now, even
+        /// if the keepalive is never applied. It must not block.
+        void extend(V3Command keepAlive, Consumer<LeaseKeepAliveResponse> then);
+    }
+
     /// Completes once this member has applied the command. After [V3Error#TIMEOUT] it may still be applied, once.
+    ///
+    /// A keepalive may complete earlier, and be applied several times: see [#relayKeepAlives].
     CompletableFuture<Result<Message>> propose(V3Command command);
+
+    /// Sends overdue keepalives to all members. One completes once any member has applied it, or the extenders of all
+    /// members have accepted it. Call often, on a thread that does not wait for the disk.
+    default void relayKeepAlives(LeaseExtender extender) {}
 
     /// Completes once [#state] and new views include every write that was acknowledged before this call.
     CompletableFuture<Result<MvccState>> linearize();

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
 /// The liveness checks for slow disks. They need a cluster without other faults, so they follow the [Recovery].
 ///
 /// - While the healthy voters are a quorum, they soon commit at their own speed, and a lease survives.
+/// - A member with a stalled v3 store renews leases too: short ones even if all stores have stalled.
 /// - There is no election unless the leader is sick and the healthy voters are a quorum.
 final class DiskTrial {
     // Members remember each other's earlier delays for less than this.
@@ -31,6 +32,10 @@ final class DiskTrial {
     private static final long ELECTION_MILLIS = 4_000;
     private static final long HANDOVER_MILLIS = 7_000;
     private static final long LEASE = 0x7121a1;
+
+    // Timers of a lease with checkpoints are not extended in memory, so its keepalives need the log.
+    private static final long LONG_LEASE = LEASE + 1;
+    private static final long LONG_TTL_MILLIS = 600_000;
     private static final long TTL_MILLIS = 6_000;
     private static final long RENEWAL_MILLIS = TTL_MILLIS / 3;
 
@@ -60,15 +65,22 @@ final class DiskTrial {
 
         beginNanos = world.timeline().nanos();
         voters.forEach(world.v3()::servicesOf);
-        var grant = LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(TTL_MILLIS / 1000);
-        expect(client, -1_000, grant.build(), 1_000, _ -> true, "a lease is not granted");
+        grant(client, -1_000, LONG_LEASE, LONG_TTL_MILLIS);
+        grant(client, -400, LEASE, TTL_MILLIS);
         at(0, () -> {
             world.tell(move.text());
             sick.forEach(this::sicken);
         });
         write(client, healthyQuorum ? failoverMillis(sick.contains(leader)) : TRIAL_MILLIS);
-        if (healthyQuorum) {
-            keepAlive(client);
+        // During a slow fsync, a process's loops run ahead of the world's time, so it cannot serve requests in time.
+        boolean sickServe = move.kind() != Move.Kind.TRY_SLOW_WAL;
+        for (SimulatedMember member : sickServe ? List.of(client, sick.getFirst()) : List.of(client)) {
+            if (healthyQuorum || sickServe) {
+                keepAlive(member, LEASE, "a member does not renew a short lease");
+            }
+            if (healthyQuorum) {
+                keepAlive(member, LONG_LEASE, "a healthy quorum does not renew a lease");
+            }
         }
         world.runUntil(time(TRIAL_MILLIS + TTL_MILLIS / 2));
         world.check();
@@ -126,16 +138,21 @@ final class DiskTrial {
         }
     }
 
+    private void grant(SimulatedMember client, long millis, long lease, long ttlMillis) {
+        var grant = LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlMillis / 1000);
+        expect(client, millis, grant.build(), -millis, _ -> true, "a lease is not granted");
+    }
+
     // A client gives its lease up one TTL after the last response.
-    private void keepAlive(SimulatedMember client) {
+    private void keepAlive(SimulatedMember client, long lease, String failure) {
         for (long millis = WRITE_INTERVAL_MILLIS; millis < TRIAL_MILLIS; millis += RENEWAL_MILLIS) {
             expect(
                     client,
                     millis,
-                    LeaseKeepAliveRequest.newBuilder().setID(LEASE).build(),
+                    LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
                     TTL_MILLIS - RENEWAL_MILLIS,
                     response -> response instanceof LeaseKeepAliveResponse renewed && renewed.getTTL() > 0,
-                    "a healthy quorum does not renew a lease");
+                    failure);
         }
     }
 

@@ -21,6 +21,9 @@ final class LeaseTimers {
     private final NavigableSet<Timer> byTurn =
             new TreeSet<>(Comparator.comparingLong(Timer::turn).thenComparingLong(Timer::id));
 
+    // By lease, the last stamp that was due. Its report may still be committed.
+    private final Map<Long, Long> reported = new HashMap<>();
+
     /// @param span the time that the lease had left at its stamp
     /// @param turn when the leader must report its expiry or a checkpoint
     /// @param extended whether it got its whole span again after an outage
@@ -39,21 +42,41 @@ final class LeaseTimers {
         long span = 1000 * Leases.span(lease);
         Timer before = byId.get(lease.getId());
         boolean extended = before != null && before.extended && lease.getRemainingTtl() > 0;
+        // The caller may have read the clock before an extension.
+        long from = before != null && before.span == span ? Math.max(now, before.deadline - span) : now;
         put(new Timer(
                 lease.getId(),
                 lease.getStamp(),
                 span,
-                now + span,
-                now + Math.min(span, CHECKPOINT_MILLIS),
+                from + span,
+                from + Math.min(span, CHECKPOINT_MILLIS),
                 extended,
                 observed));
+    }
+
+    /// Gives a lease its whole TTL again without a new stamp.
+    ///
+    /// @return false if that cannot be promised: its expiry may be on its way to the log, or a checkpoint could
+    ///     shorten it after a restart
+    synchronized boolean extend(StoredLease lease, long now) {
+        Timer timer = byId.get(lease.getId());
+        if (timer == null
+                || timer.stamp != lease.getStamp()
+                || reported.getOrDefault(timer.id, 0L) == timer.stamp
+                || lease.getRemainingTtl() > 0
+                || timer.span > CHECKPOINT_MILLIS) {
+            return false;
+        }
+        long deadline = Math.max(timer.deadline, now + timer.span);
+        put(new Timer(timer.id, timer.stamp, timer.span, deadline, deadline, false, true));
+        return true;
     }
 
     /// Makes up for a time in which clients could not send keepalives. The first outage after a keepalive restores a
     /// lease's whole span, as in etcd. Later ones add only their length, so that they cannot keep it for ever.
     synchronized void resume(long now, long outage) {
         for (Timer timer : List.copyOf(byTurn)) {
-            long whole = now + timer.span;
+            long whole = Math.max(timer.deadline, now + timer.span);
             put(
                     timer.extended
                             ? timer.until(Math.min(whole, timer.deadline + outage), timer.observed)
@@ -63,7 +86,7 @@ final class LeaseTimers {
 
     /// The reports that the leader owes, oldest first. They stay due until the lease gets a new stamp or is removed.
     synchronized List<LeaseTimeLeft> due(long now, int limit) {
-        return byTurn.stream()
+        List<LeaseTimeLeft> due = byTurn.stream()
                 .takeWhile(timer -> timer.turn <= now)
                 .limit(limit)
                 .map(timer -> LeaseTimeLeft.newBuilder()
@@ -72,6 +95,8 @@ final class LeaseTimers {
                         .setRemainingTtl(Math.max(0, Math.ceilDiv(timer.deadline - now, 1000)))
                         .build())
                 .toList();
+        due.forEach(report -> reported.put(report.getId(), report.getStamp()));
+        return due;
     }
 
     /// The whole seconds that a lease has left.
@@ -93,6 +118,7 @@ final class LeaseTimers {
         Timer timer = byId.get(id);
         if (timer != null && timer.stamp == stamp) {
             byId.remove(id);
+            reported.remove(id);
             byTurn.remove(timer);
         }
     }

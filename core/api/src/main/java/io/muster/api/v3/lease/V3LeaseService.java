@@ -56,7 +56,7 @@ public final class V3LeaseService implements V3Service {
     private final LeaseTracker tracker;
     private final LeaseExpiry expiry;
     private final PendingRenewals renewals;
-    private final StalledRenewals stalled;
+    private final TimerExtensions extensions;
     private final Counter granted;
     private final Counter revoked;
     private final Counter renewed;
@@ -66,7 +66,7 @@ public final class V3LeaseService implements V3Service {
         this.tracker = new LeaseTracker(context, timers);
         this.expiry = new LeaseExpiry(context, timers, tracker::millis);
         this.renewals = new PendingRenewals(context.member()::status);
-        this.stalled = new StalledRenewals(context.log()::stall, tracker::millis);
+        this.extensions = new TimerExtensions(context, timers, tracker);
         this.granted = counter("granted");
         this.revoked = counter("revoked");
         this.renewed = counter("renewed");
@@ -114,7 +114,7 @@ public final class V3LeaseService implements V3Service {
         tracker.tick();
         expiry.tick();
         renewals.tick();
-        stalled.tick();
+        extensions.tick();
     }
 
     public CompletableFuture<Result<LeaseGrantResponse>> grant(LeaseGrantRequest request, V3Call call) {
@@ -156,13 +156,12 @@ public final class V3LeaseService implements V3Service {
     public CompletableFuture<Result<LeaseKeepAliveResponse>> keepAlive(LeaseKeepAliveRequest request, V3Call call) {
         var renewal = renewals.propose(
                 () -> propose(LeaseCommand.newBuilder().setKeepAlive(request), call, LeaseKeepAliveResponse.class));
-        return stalled.watch(request.getID(), renewal)
-                .thenApply(result -> result.map(response -> {
-                    renewed.increment(response.getTTL() > 0 ? 1 : 0);
-                    return response.toBuilder()
-                            .setHeader(context.header(response.getHeader().getRevision()))
-                            .build();
-                }));
+        return renewal.thenApply(result -> result.map(response -> {
+            renewed.increment(response.getTTL() > 0 ? 1 : 0);
+            return response.toBuilder()
+                    .setHeader(context.header(response.getHeader().getRevision()))
+                    .build();
+        }));
     }
 
     private CompletableFuture<Result<LeaseTimeToLiveResponse>> timeToLive(LeaseTimeToLiveRequest request, V3Call call) {

@@ -1,6 +1,8 @@
 package io.muster.api.v3.lease;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.grpc.log.LeaseTimeLeft;
 import io.muster.grpc.log.StoredLease;
@@ -34,6 +36,27 @@ class LeaseTimersTest {
         timers.resume(12_000, 3_000);
 
         assertEquals(List.of(), timers.due(21_999, 10));
+    }
+
+    @Test
+    void extensionLastsUntilTheExpiryIsReported() {
+        timers.start(lease(1, 10), 0, true);
+        assertTrue(timers.extend(lease(1, 10), 9_000));
+        timers.start(lease(2, 10), 8_000, true);
+
+        assertEquals(List.of(), timers.due(18_999, 10));
+        assertEquals(List.of(report(2, 0)), timers.due(19_000, 10));
+        timers.resume(19_500, 1_000);
+        assertFalse(timers.extend(lease(2, 10), 20_000));
+    }
+
+    @Test
+    void leaseWithAnotherStampOrWithCheckpointsIsNotExtended() {
+        timers.start(lease(1, 10), 0, true);
+        assertFalse(timers.extend(lease(2, 10), 1_000));
+
+        timers.start(lease(3, 3600), 0, true);
+        assertFalse(timers.extend(lease(3, 3600), 1_000));
     }
 
     // etcd's issue 13508

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,33 @@ class V3LeaseServiceTest {
         assertTrue(keys.equals(
                 response.getKeysList().stream().map(key -> key.toStringUtf8()).toList()));
         client.call(LeaseRevokeRequest.newBuilder().setID(lease).build(), LeaseRevokeResponse.class);
+    }
+
+    @Test
+    void keepalivesDoNotWaitForHungDisks(@TempDir Path own) {
+        CountDownLatch hung = new CountDownLatch(1);
+        try (V3Cluster sick = V3Cluster.start(own, 3)) {
+            try {
+                long follower = sick.members().awaitFollower();
+                TestClient client = sick.client(follower);
+                sick.members().ids().forEach(id -> sick.client(id).put("used", "1"));
+                // Only timers of leases that are newer than a member's first ticks are extended.
+                long first = client.grant(2);
+                TestCluster.eventually(
+                        "the expiry", () -> timeToLive(client, first).getTTL() == -1);
+                long longLease = client.grant(600);
+                long shortLease = client.grant(60);
+
+                sick.members().hangDisk(follower, hung);
+                assertEquals(600, keepAlive(client, longLease));
+                assertEquals(60, keepAlive(client, shortLease));
+
+                sick.members().ids().forEach(id -> sick.members().hangDisk(id, hung));
+                assertEquals(60, keepAlive(client, shortLease));
+            } finally {
+                hung.countDown();
+            }
+        }
     }
 
     // etcd's issue 17425
