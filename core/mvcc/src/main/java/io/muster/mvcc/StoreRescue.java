@@ -91,8 +91,7 @@ public final class StoreRescue {
 
     /// Fills an empty backend, and does not flush it.
     ///
-    /// @param spares possibly outdated rows of the same store, which may have values or the root user that it has
-    // lost
+    /// @param spares possibly outdated rows of the same store, for values and the root user
     /// @param placeholder stands for each unreadable value, so that later entries find the key as they first did
     public Rescued into(Backend target, List<TableReader> spares, ByteString placeholder, LongConsumer afterBytes) {
         StoreLoader loader =
