@@ -30,6 +30,7 @@ public final class FileScan implements AutoCloseable {
     private final EventLoop loop;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private long unpausedBytes;
+    private long steps;
 
     /// What a scan needs of its member.
     ///
@@ -62,7 +63,7 @@ public final class FileScan implements AutoCloseable {
     }
 
     private void scan() {
-        long begun = setup.scheduler.nanoTime();
+        steps = 0;
         long reports = setup.damage.reports();
         try {
             checkSnapshot();
@@ -76,8 +77,8 @@ public final class FileScan implements AutoCloseable {
         } catch (CancellationException e) {
             return;
         }
-        long took = setup.scheduler.nanoTime() - begun;
-        loop.schedule(this::scan, Math.max(setup.pause.toNanos(), (PART - 1) * took));
+        // By the amount read, so that a busy moment does not put off the next scan for long.
+        loop.schedule(this::scan, Math.max(setup.pause.toNanos(), (PART - 1) * steps * STEP_PAUSE.toNanos()));
     }
 
     // The state in memory is sound, so this needs no other member.
@@ -114,6 +115,7 @@ public final class FileScan implements AutoCloseable {
         unpausedBytes += bytes;
         if (unpausedBytes >= STEP_BYTES) {
             var _ = setup.scheduler.await(closed, STEP_PAUSE.multipliedBy(unpausedBytes / STEP_BYTES));
+            steps += unpausedBytes / STEP_BYTES;
             unpausedBytes %= STEP_BYTES;
         }
         if (closed.isDone()) {
