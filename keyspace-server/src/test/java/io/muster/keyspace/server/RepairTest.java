@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -92,7 +93,7 @@ class RepairTest {
         assertFalse(Files.exists(file(1, "quarantine")));
 
         members.set(2, start(2));
-        members.set(1, restart.get());
+        members.set(1, restart.get(1, TimeUnit.MINUTES));
         awaitRepair(1);
         assertTrue(get(1, "/v2/keys/k").contains("acknowledged"));
     }
@@ -181,7 +182,11 @@ class RepairTest {
         Eventually.await("a write", () -> servers.put(places.getFirst(), "/k", "acknowledged") / 100 == 2);
         for (int i = 0; i < size; i++) {
             int member = i;
-            Eventually.await("the write", () -> get(member, "/v2/keys/k").contains("acknowledged"));
+            // A member that has missed the first election counts only after a write of its own.
+            Eventually.await(
+                    "a member that counts",
+                    () -> get(member, "/v2/keys/k?quorum=true").contains("acknowledged")
+                            && !Files.exists(file(member, "lacking")));
             Eventually.await(
                     "the raise", () -> members.get(member).view().cluster().version() == ClusterRecord.LATEST_VERSION);
         }
