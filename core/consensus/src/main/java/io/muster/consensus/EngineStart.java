@@ -2,18 +2,19 @@ package io.muster.consensus;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The start of the engine: it restores the replica, starts the node, and applies the committed entries.
 final class EngineStart {
     private final EngineNode node;
     private final EngineThread thread;
-    private final long committed;
+    private final LongSupplier committed;
     private final Consumer<Throwable> halt;
     private final CompletableFuture<Void> started = new CompletableFuture<>();
 
-    /// @param committed the commit index that the WAL has recorded
-    EngineStart(EngineNode node, EngineThread thread, long committed, Consumer<Throwable> halt) {
+    /// @param committed the last entry that is known to be committed
+    EngineStart(EngineNode node, EngineThread thread, LongSupplier committed, Consumer<Throwable> halt) {
         this.node = node;
         this.thread = thread;
         this.committed = committed;
@@ -59,6 +60,6 @@ final class EngineStart {
 
     // The engine itself would wait until a leader tells it the commit index.
     private void applyWhatIsCommitted() {
-        node.commit(Math.min(committed, node.lastIndex()));
+        node.commit(Math.min(committed.getAsLong(), node.lastIndex()));
     }
 }

@@ -93,7 +93,9 @@ public final class MicroRaftEngine implements RaftEngine {
                 .setRaftNodeReportListener(machine::reported);
         this.restore = new EngineRestore(storage);
         this.node = new EngineNode(restore.begin(builder).build());
-        this.start = new EngineStart(node, thread, recovered.committed(), this::halt);
+        long committed = recovered.committed();
+        // A replica that stayed ahead of the engine could not be sent to a follower that the next commit needs.
+        this.start = new EngineStart(node, thread, () -> Math.max(committed, replica.appliedOnDisk()), this::halt);
         var unapplied = new UnappliedEntries(node);
         var spaceGate = new DiskSpaceGate(node, unapplied, store);
         this.leaderAppends = new LeaderAppends(node, thread, replica, unapplied, spaceGate);

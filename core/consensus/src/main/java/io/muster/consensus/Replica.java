@@ -84,4 +84,9 @@ public interface Replica {
     /// @param raftIndex the last entry in the snapshot
     /// @return a short task for the engine's thread that replaces the present state
     Runnable load(InputStream snapshot, long length, long raftIndex) throws IOException;
+
+    /// The last entry that the replica's own files have. It was committed, although the WAL may not have recorded that.
+    default long appliedOnDisk() {
+        return 0;
+    }
 }

@@ -105,6 +105,11 @@ final class ReplicatedState implements Replica {
     }
 
     @Override
+    public long appliedOnDisk() {
+        return v3 == null ? 0 : v3.appliedOnDisk();
+    }
+
+    @Override
     public boolean isBacklogged() {
         return v3 != null && v3.isBacklogged();
     }

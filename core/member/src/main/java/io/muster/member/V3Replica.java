@@ -126,6 +126,12 @@ final class V3Replica {
         return cause == null ? null : new Failure(ErrorCode.RAFT_INTERNAL, cause, 0);
     }
 
+    /// See [io.muster.consensus.Replica#appliedOnDisk].
+    long appliedOnDisk() {
+        V3Applier used = applier;
+        return used == null ? 0 : used.data().state().appliedIndex();
+    }
+
     boolean isBacklogged() {
         V3Applier used = applier;
         return used != null && used.backlog() > backlogMax;
