@@ -95,7 +95,11 @@ final class Operator {
 
     // A repaired member knows that it has had data, so it takes no part in a second bootstrap.
     private boolean mayDamage(SimulatedMember member) {
-        return keepsQuorum(member.history(), member, !member.data().knowsRepairs());
+        // One that has missed its history's first batch stops counting when it returns, as if it had lost its disk.
+        return world.members().stream()
+                        .allMatch(other ->
+                                !other.hasLog() || other.data().record().isBound())
+                && keepsQuorum(member.history(), member, !member.data().knowsRepairs());
     }
 
     private boolean keepsQuorum(SimulatedHistory history, SimulatedMember member) {
