@@ -25,7 +25,7 @@ final class MessageFilter {
         if (message instanceof AppendEntriesRequest request) {
             committed.check(request);
             if (spaceGate.admits(request)) {
-                boundary.handle(request);
+                boundary.handle(RisingCommit.instead(request, node));
             } else {
                 spaceGate.takeForASignOfLife(request);
             }
