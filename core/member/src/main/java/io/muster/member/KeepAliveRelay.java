@@ -7,7 +7,6 @@ import io.muster.consensus.Group;
 import io.muster.consensus.Outbox;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.LeaseKeepAliveResponse;
-import io.muster.host.loop.Scheduler;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.api.Result;
 import java.nio.ByteBuffer;
@@ -19,9 +18,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// - Any member has applied it. Members with a faster disk propose it too.
 /// - Every member has extended its timer of the lease. Then it does not matter who leads, now or later, and no member
 ///   has seen the lease end.
+///
+/// While this member's disk is slow, the order is reversed: a keepalive is proposed only once it is overdue. Otherwise
+/// keepalives would keep the disks busy, and each write would first wait for their fsyncs.
 final class KeepAliveRelay {
     private static final int FIRST_VERSION = 4;
     private static final long OVERDUE_NANOS = Duration.ofMillis(250).toNanos();
@@ -41,8 +46,9 @@ final class KeepAliveRelay {
     private final Outbox outbox;
     private final Supplier<Group> group;
     private final Supplier<Duration> stall;
+    private final BooleanSupplier slowDisk;
     private final Function<V3Command, CompletableFuture<Result<Message>>> propose;
-    private final Scheduler scheduler;
+    private final LongSupplier nanoTime;
     private final Map<Long, Pending> pending = new ConcurrentSkipListMap<>();
     private final AtomicLong numbers;
     private volatile V3Log.@Nullable LeaseExtender extender;
@@ -53,6 +59,7 @@ final class KeepAliveRelay {
             V3Command command,
             CompletableFuture<Result<Message>> result,
             AtomicLong dueNanos,
+            AtomicBoolean proposed,
             Group group,
             Map<Long, LeaseKeepAliveResponse> extended) {
         void extendedBy(long member, LeaseKeepAliveResponse response) {
@@ -66,40 +73,54 @@ final class KeepAliveRelay {
     }
 
     /// @param stall how long this member's disk has been holding up entries
+    /// @param slowDisk whether this member's WAL is slow, or has recently been
     /// @param propose completes once this member has applied the command
     KeepAliveRelay(
             long self,
             Outbox outbox,
             Supplier<Group> group,
             Supplier<Duration> stall,
+            BooleanSupplier slowDisk,
             Function<V3Command, CompletableFuture<Result<Message>>> propose,
-            Scheduler scheduler) {
+            LongSupplier nanoTime) {
         this.self = self;
         this.outbox = outbox;
         this.group = group;
         this.stall = stall;
+        this.slowDisk = slowDisk;
         this.propose = propose;
-        this.scheduler = scheduler;
+        this.nanoTime = nanoTime;
         // The clock tells apart late responses to a former process.
-        this.numbers = new AtomicLong(scheduler.nanoTime());
+        this.numbers = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /// Proposes a keepalive of this member's client. Errors come only from this member's own proposal.
-    CompletableFuture<Result<Message>> renew(V3Command keepAlive) {
+    /// Renews a lease for this member's client. Errors come only from this member's own proposal.
+    CompletableFuture<Result<Message>> renew(V3Command command) {
         long number = numbers.getAndIncrement();
-        CompletableFuture<Result<Message>> result = propose.apply(keepAlive).copy();
-        AtomicLong due = new AtomicLong(scheduler.nanoTime() + OVERDUE_NANOS);
-        pending.put(number, new Pending(keepAlive, result, due, group.get(), new ConcurrentHashMap<>()));
-        return result.whenComplete((_, _) -> pending.remove(number));
+        Pending keepAlive = new Pending(
+                command,
+                new CompletableFuture<>(),
+                new AtomicLong(nanoTime.getAsLong() + OVERDUE_NANOS),
+                new AtomicBoolean(),
+                group.get(),
+                new ConcurrentHashMap<>());
+        pending.put(number, keepAlive);
+        if (extender != null && slowDisk.getAsBoolean()) {
+            ask(number, keepAlive);
+        } else {
+            proposeOnce(keepAlive);
+        }
+        return keepAlive.result.whenComplete((_, _) -> pending.remove(number));
     }
 
     /// See [V3Log#relayKeepAlives].
     void tick(V3Log.LeaseExtender timers) {
         extender = timers;
-        long now = scheduler.nanoTime();
+        long now = nanoTime.getAsLong();
         pending.forEach((number, keepAlive) -> {
             if (now - keepAlive.dueNanos.get() >= 0) {
                 keepAlive.dueNanos.set(now + REPEAT_NANOS);
+                proposeOnce(keepAlive);
                 ask(number, keepAlive);
             }
         });
@@ -122,6 +143,18 @@ final class KeepAliveRelay {
             }
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("malformed keepalive", e);
+        }
+    }
+
+    private void proposeOnce(Pending keepAlive) {
+        if (!keepAlive.proposed.getAndSet(true)) {
+            var _ = propose.apply(keepAlive.command).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    keepAlive.result.complete(result);
+                } else {
+                    keepAlive.result.completeExceptionally(failure);
+                }
+            });
         }
     }
 

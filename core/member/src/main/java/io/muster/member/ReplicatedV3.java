@@ -46,7 +46,13 @@ final class ReplicatedV3 implements V3Log {
         this.scheduler = setup.machine().scheduler();
         this.applier = applier;
         this.relay = new KeepAliveRelay(
-                setup.self(), setup.outbox(), setup.engine()::group, this::stall, this::proposeHere, scheduler);
+                setup.self(),
+                setup.outbox(),
+                setup.engine()::group,
+                this::stall,
+                () -> setup.engine().slowDisk().isPositive(),
+                this::proposeHere,
+                scheduler::nanoTime);
     }
 
     @Override

@@ -2,32 +2,14 @@ package io.muster.member.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.muster.consensus.Outbox;
 import io.muster.host.loop.Scheduler;
+import io.muster.member.NoPeers;
 import io.muster.member.StatedHeap;
 import io.muster.testing.Eventually;
-import java.nio.ByteBuffer;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class MemoryWatchTest {
-    private record NoPeers() implements Outbox {
-        @Override
-        public boolean send(long to, ByteBuffer frame) {
-            return false;
-        }
-
-        @Override
-        public boolean isConnected(long to) {
-            return false;
-        }
-
-        @Override
-        public int versionOf(long member) {
-            return 0;
-        }
-    }
-
     @Test
     void oldV3EntriesAreCollectedLongBeforeTheHeapIsFull() {
         var heap = new StatedHeap(4L << 30);
