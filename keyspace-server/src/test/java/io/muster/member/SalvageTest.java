@@ -199,6 +199,7 @@ class SalvageTest {
 
         assertEquals(List.of(), outcome.differing());
         assertEquals(kind.equals("MANIFEST"), outcome.hasLoss());
+        assertEquals(outcome.hasLoss(), outcome.report().contains("the v3 users are [root]"), outcome.report());
     }
 
     @ParameterizedTest

@@ -74,6 +74,10 @@ public final class Salvage {
         if (report.hasLoss()) {
             report.doubtful("authentication is " + (image.access().enabled() ? "enabled" : "disabled") + " for v2, and "
                     + (v3.state().auth().enabled() ? "enabled" : "disabled") + " for v3");
+            if (v3.state().auth().enabled()) {
+                report.doubtful("the v3 users are " + v3.state().auth().userNames()
+                        + "; repeat any recent deletion of a user, and change of a password or permission");
+            }
         }
     }
 
