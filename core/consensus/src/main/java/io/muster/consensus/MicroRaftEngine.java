@@ -44,6 +44,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final DiskWait diskWait;
     private final SlowDiskHeartbeat heartbeat;
     private final SlowDiskLeadership leadership;
+    private final SlowVoters slowVoters;
     private final StateTransfer transfer;
     private final UrgentHeartbeats urgent;
     private final ReadIndexRounds reads;
@@ -107,6 +108,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
         this.leadership = new SlowDiskLeadership(
                 node, clock, settings, store, diskWait, replica, outbox, new PeerDelays(scheduler::nanoTime));
+        this.slowVoters = new SlowVoters(node, clock, settings, thread.loop());
         this.transfer = new StateTransfer(
                 node,
                 thread,
@@ -134,6 +136,7 @@ public final class MicroRaftEngine implements RaftEngine {
                     lostLeader.tick();
                     silentVoters.tick();
                     leadership.tick();
+                    slowVoters.tick();
                     urgent.tick();
                     transfer.tick();
                     watchdog.progressed();
@@ -230,8 +233,9 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     private Runnable delayed(Runnable task) {
+        Runnable repaired = UndecidedElection.instead(task, node);
         return new FormerSoleVoter(() -> !counts() && node.otherVoters().isEmpty(), thread.loop(), settings.heartbeat())
-                .instead(UndecidedElection.instead(task, node));
+                .instead(EngineNode.endsElection(task) ? slowVoters.afterTheirVotes(repaired) : repaired);
     }
 
     // The transport is created first.
@@ -262,7 +266,7 @@ public final class MicroRaftEngine implements RaftEngine {
 
     // In Raft, a member may vote before it knows that it is a voter, but it may not stand for election.
     private boolean mayStand(RaftMessage request) {
-        if (request instanceof PreVoteRequest && leadership.defersElection()) {
+        if (request instanceof PreVoteRequest && (leadership.defersElection() || slowVoters.areVoting())) {
             return false;
         }
         return emptyLog.counts() && node.isVoter() && !transfer.isInstalling();
@@ -270,12 +274,16 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public void receiveHeartbeat(long from, int term, Duration waited) {
-        thread.submit(() -> leadership.heartbeatReceived(from, term, waited));
+        leadership.delayReported(from, waited);
+        thread.submit(() -> {
+            leadership.heartbeatReceived(from, term, waited);
+            slowVoters.reported(from, term);
+        });
     }
 
     @Override
     public void receiveApplyDelay(long from, Duration delay) {
-        thread.submit(() -> leadership.applyDelayReceived(from, delay));
+        leadership.delayReported(from, delay);
     }
 
     @Override

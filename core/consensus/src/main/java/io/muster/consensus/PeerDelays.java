@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /// The delays that other members have reported for their WAL or their v3 store. A healthy member reports nothing.
-/// For the engine's thread.
+/// Thread-safe.
 final class PeerDelays {
     /// How long a report counts. Longer than [DiskWait#RECENT], so that a leader forgets its own part of a common
     /// delay first.
@@ -24,7 +24,7 @@ final class PeerDelays {
         this.nanoTime = nanoTime;
     }
 
-    void reported(long member, Duration delay) {
+    synchronized void reported(long member, Duration delay) {
         long now = nanoTime.getAsLong();
         reports.values().removeIf(old -> now - old.lastNanos > MEMORY.toNanos());
         reports.merge(
@@ -36,7 +36,7 @@ final class PeerDelays {
     }
 
     /// Whether a member is clearly faster than `delay`, or has reported nothing within `period`.
-    boolean isFaster(long member, Duration delay, Duration period) {
+    synchronized boolean isFaster(long member, Duration delay, Duration period) {
         Reports known = reports.get(member);
         return known == null
                 || nanoTime.getAsLong() - known.lastNanos > period.toNanos()

@@ -77,13 +77,15 @@ final class SlowDiskLeadership {
         }
     }
 
-    void applyDelayReceived(long from, Duration delay) {
-        peers.reported(from, delay);
+    /// For any thread. On the engine's, a report could wait behind the decision that it should prevent.
+    ///
+    /// @param delay zero if the sender's release does not report it
+    void delayReported(long from, Duration delay) {
+        peers.reported(from, delay.isZero() ? settings.diskWaitMax() : delay);
     }
 
     /// @param waited how long the sender has waited for its disk; zero if its release does not report that
     void heartbeatReceived(long from, int term, Duration waited) {
-        peers.reported(from, waited.isZero() ? settings.diskWaitMax() : waited);
         RaftEndpoint sender = new MemberEndpoint(from);
         if (term == node.term() && !(sender.equals(node.leader()) && shouldReplace(from, waited))) {
             node.heartbeatReceived(sender, clock.millis());

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
 /// - While the healthy voters are a quorum, they soon commit at their own speed, and a lease survives.
 /// - A member with a stalled v3 store renews leases too: short ones even if all stores have stalled.
 /// - There is no election unless the leader is sick and the healthy voters are a quorum.
+/// - Slow voters replace a leader that hangs.
 final class DiskTrial {
     // Members remember each other's earlier delays for less than this.
     private static final long SETTLE_MILLIS = 16_000;
@@ -31,6 +32,8 @@ final class DiskTrial {
     private static final long BLOCKING_MILLIS = 3_000;
     private static final long ELECTION_MILLIS = 4_000;
     private static final long HANDOVER_MILLIS = 7_000;
+    // Votes may be split. Each round takes the candidate's fsync and two of a voter.
+    private static final int ELECTION_ROUNDS = 12;
     private static final long LEASE = 0x7121a1;
 
     // Timers of a lease with checkpoints are not extended in memory, so its keepalives need the log.
@@ -57,6 +60,10 @@ final class DiskTrial {
             return;
         }
         SimulatedMember leader = voters.getFirst();
+        if (move.kind() == Move.Kind.TRY_SLOW_ELECTION) {
+            electWithout(leader, voters.subList(1, voters.size()));
+            return;
+        }
         long term = leader.member().status().term();
         Collections.rotate(voters, -move.number(1));
         List<SimulatedMember> sick = voters.subList(0, Math.min(move.number(0), voters.size()));
@@ -89,6 +96,21 @@ final class DiskTrial {
                 voters.stream().anyMatch(member -> member.member().status().term() != term);
         if (elected && !(healthyQuorum && sick.contains(leader))) {
             throw new Violation("slow disks caused an election, although no quorum is faster than the leader");
+        }
+    }
+
+    private void electWithout(SimulatedMember leader, List<SimulatedMember> others) {
+        long limit = ELECTION_ROUNDS * (ELECTION_MILLIS / 2 + 3L * move.number(0));
+        beginNanos = world.timeline().nanos();
+        world.tell(move.text());
+        leader.pause(nanos(2 * limit));
+        others.forEach(member -> member.process().slowWal(nanos(move.number(0))));
+        for (long millis = 0; others.stream().noneMatch(SimulatedMember::isLeader); millis += WRITE_INTERVAL_MILLIS) {
+            if (millis > limit) {
+                throw new Violation("voters with slow disks elect no leader within " + limit + " ms");
+            }
+            world.runUntil(time(millis));
+            world.check();
         }
     }
 

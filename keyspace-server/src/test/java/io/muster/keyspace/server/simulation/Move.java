@@ -44,6 +44,7 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         STALL_V3("the v3 store of member %d stands still for %d ms"),
         TRY_SLOW_WAL("after all faults, %d voters, from number %d after the leader, take %d ms for each fsync"),
         TRY_STALLED_V3("after all faults, the v3 stores of %d voters, from number %d after the leader, stand still"),
+        TRY_SLOW_ELECTION("after all faults, the leader hangs, and the other voters take %d ms for each fsync"),
         PAUSE("member %d stands still for %d ms"),
         CLOCK("the clock of member %d is wrong by %d ms"),
         CUT("nothing gets from member %d to member %d"),

@@ -30,6 +30,10 @@ final class PlantedSlowDiskBugs {
                         "A slow leader hands over to a member that is as slow.",
                         Mutation.returns("consensus.PeerDelays", "reported", 0)),
                 bug(
+                        "hasty-election",
+                        "An election ends before slow disks have stored their votes.",
+                        Mutation.returns("consensus.SlowVoters", "areVoting", 0)),
+                bug(
                         "v3-lost-keepalive",
                         "A keepalive that went to a stalled leader is not sent to the next one.",
                         Mutation.returns("api.v3.lease.PendingRenewals", "tick", 0)));

@@ -106,7 +106,7 @@ final class Simulation {
                     member.process().stallV3(TimeUnit.MILLISECONDS.toNanos(move.number(1)));
                 }
             }
-            case TRY_SLOW_WAL, TRY_STALLED_V3 -> diskTrial = move;
+            case TRY_SLOW_WAL, TRY_STALLED_V3, TRY_SLOW_ELECTION -> diskTrial = move;
             case BLACKOUT -> {
                 tell(move);
                 world.members().forEach(SimulatedMember::losePower);

@@ -34,6 +34,8 @@ final class SlowDiskMoves {
                     random.nextInt(4) == 0
                             ? Move.of(0, Kind.TRY_STALLED_V3, sick, first)
                             : Move.of(0, Kind.TRY_SLOW_WAL, sick, first, fsync));
+        } else if (members >= 3 && random.nextInt(20) == 0) {
+            moves.add(Move.of(0, Kind.TRY_SLOW_ELECTION, 200 + random.nextInt(1_800)));
         }
         return moves;
     }
