@@ -74,11 +74,26 @@ public final class MvccStore {
     /// @param v2Auth whether v2 auth is enabled at this entry. Without v3 auth, only root is then served.
     /// @param withEvents whether anybody wants [Applied#revisions], which need the previous values
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands, boolean v2Auth, boolean withEvents) {
+        return apply(raftIndex, time, commands, v2Auth, withEvents, 0);
+    }
+
+    /// Applies a log entry that begins with [#continueAt]. A crash leaves both or neither.
+    public Applied apply(
+            long raftIndex,
+            Instant time,
+            List<V3Command> commands,
+            boolean v2Auth,
+            boolean withEvents,
+            long leastRevision) {
         StoredState after = beginEntry();
         try {
             undo.rollBack(0);
             var entry = new EntryApplier(
-                    after, new EntryChanges(tables, undo, maxUnwrittenBytes), time, v2Auth, withEvents);
+                    skipped(after, leastRevision),
+                    new EntryChanges(tables, undo, maxUnwrittenBytes),
+                    time,
+                    v2Auth,
+                    withEvents);
             List<Result<Message>> results = new ArrayList<>(commands.size());
             for (V3Command command : commands) {
                 results.add(entry.apply(command));
@@ -102,12 +117,7 @@ public final class MvccStore {
         StoredState after = beginEntry();
         try {
             undo.rollBack(0);
-            var skipped = new StoredState(
-                    after.appliedIndex(),
-                    after.totals().continuedAt(revision),
-                    after.leaseBytes(),
-                    after.alarms(),
-                    after.auth());
+            StoredState skipped = skipped(after, revision);
             tables.write(List.of(skipped.row()));
             after = skipped;
         } finally {
@@ -161,6 +171,17 @@ public final class MvccStore {
     /// The numbers, alarms and users after the last applied entry, without I/O.
     public MvccState state() {
         return state;
+    }
+
+    private static StoredState skipped(StoredState state, long revision) {
+        return revision <= state.totals().revision()
+                ? state
+                : new StoredState(
+                        state.appliedIndex(),
+                        state.totals().continuedAt(revision),
+                        state.leaseBytes(),
+                        state.alarms(),
+                        state.auth());
     }
 
     private synchronized StoreView newView() {

@@ -182,12 +182,9 @@ public final class V3Data implements AutoCloseable {
             return NOTHING;
         }
         requireAt(entry.previous());
-        if (entry.leastRevision() > 0) {
-            store.continueAt(entry.leastRevision());
-        }
         List<V3Command> commands = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> commands.add(parse(command)));
-        return store.apply(entry.index(), entry.time(), commands, entry.v2Auth(), withEvents);
+        return store.apply(entry.index(), entry.time(), commands, entry.v2Auth(), withEvents, entry.leastRevision());
     }
 
     public static boolean enablesAuth(V3Entry entry) {
