@@ -56,7 +56,9 @@ final class DiskTrial {
         world.members().forEach(member -> member.forceTakes(USUAL_NANOS));
         world.runUntil(world.timeline().nanos() + nanos(SETTLE_MILLIS));
         List<SimulatedMember> voters = votersFromTheLeader();
-        if (voters.size() < 3) {
+        // The background check may yet find damage that no start would read, and its repair is a second fault.
+        if (voters.size() < 3
+                || voters.stream().anyMatch(member -> member.data().isSpoiled())) {
             return;
         }
         SimulatedMember leader = voters.getFirst();
