@@ -205,9 +205,9 @@ public final class WriteQueue {
                 WriteBatch batch = batches.next();
                 if (now - batch.bornNanos() > patienceNanos) {
                     batches.remove();
+                    landed(batch);
                     late.add(batch);
-                }
-                if (batch.isInFlight() && now - batch.sentNanos() > electionNanos) {
+                } else if (batch.isInFlight() && now - batch.sentNanos() > electionNanos) {
                     landed(batch);
                 }
             }

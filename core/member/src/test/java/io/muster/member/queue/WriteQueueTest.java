@@ -149,6 +149,17 @@ class WriteQueueTest {
     }
 
     @Test
+    void batchesThatTimeOutSoonAfterTheyLeftDelayNoLaterOnes() {
+        WriteQueue impatient = queue(Duration.ofNanos(-1), Duration.ofHours(1));
+        for (int sent = 1; sent <= 10; sent++) {
+            CompletableFuture<CommandOutcome> outcome = impatient.submit(set("1"));
+            assertEquals(sent, courier.sent.size());
+            impatient.tick();
+            assertEquals(RaftFailures.TIMED_OUT, outcome.join());
+        }
+    }
+
+    @Test
     void whoeverGetsNoOutcomeInTimeIsToldSo() {
         courier.leader = false;
         WriteQueue impatient = queue(Duration.ZERO, Duration.ofHours(1));
