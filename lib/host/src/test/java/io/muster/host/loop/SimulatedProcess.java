@@ -195,7 +195,8 @@ public final class SimulatedProcess implements Scheduler {
             if (stopped || ended) {
                 return;
             }
-            if (isPaused()) {
+            // A task that arrives during another one was scheduled before that one's end was known.
+            if (isPaused() || timeline.nanos() < busyUntil) {
                 wake();
                 return;
             }
