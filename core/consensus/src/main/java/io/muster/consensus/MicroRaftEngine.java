@@ -105,7 +105,8 @@ public final class MicroRaftEngine implements RaftEngine {
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
         this.lostLeader = new LostLeader(node);
         this.silentVoters = new SilentVoters(node, clock, clock.engineSeconds(settings.election()) * 1000);
-        this.heartbeat = new SlowDiskHeartbeat(node, clock, diskWait, settings.diskWaitMax(), outbox, scheduler);
+        this.heartbeat = new SlowDiskHeartbeat(
+                node, clock, diskWait, storage.log()::syncs, settings.diskWaitMax(), outbox, scheduler);
         this.leadership = new SlowDiskLeadership(
                 node, clock, settings, store, diskWait, replica, outbox, new PeerDelays(scheduler::nanoTime));
         this.slowVoters = new SlowVoters(node, clock, settings, thread.loop());

@@ -5,6 +5,7 @@ import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,8 +13,8 @@ import org.slf4j.LoggerFactory;
 /// none during that time, so each second of a slow disk would cost the group its leader.
 ///
 /// Such a heartbeat only shows that the member is alive and how long it has waited: it commits no entries and
-/// confirms no reads. [SlowDiskLeadership] decides whether it counts. The heartbeats end after a few election
-/// timeouts, because a member with a dead disk is of no use.
+/// confirms no reads. [SlowDiskLeadership] decides whether it counts. The heartbeats end when one fsync takes a few
+/// election timeouts, because a member with a dead disk is of no use.
 final class SlowDiskHeartbeat implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SlowDiskHeartbeat.class);
 
@@ -23,14 +24,28 @@ final class SlowDiskHeartbeat implements AutoCloseable {
     private final Duration most;
     private final Outbox outbox;
     private final EventLoop loop;
+    private final LongSupplier syncs;
+    private final Scheduler scheduler;
+    private long lastSyncs;
+    private long lastSyncNanos;
     private boolean logged;
 
-    /// @param most the longest wait during which other members should consider this one alive
+    /// @param syncs the WAL's count of fsyncs; a new segment takes several in one wait
+    /// @param most the longest fsync during which other members should consider this one alive
     SlowDiskHeartbeat(
-            EngineNode node, EngineClock clock, DiskWait wait, Duration most, Outbox outbox, Scheduler scheduler) {
+            EngineNode node,
+            EngineClock clock,
+            DiskWait wait,
+            LongSupplier syncs,
+            Duration most,
+            Outbox outbox,
+            Scheduler scheduler) {
         this.node = node;
         this.clock = clock;
         this.wait = wait;
+        this.syncs = syncs;
+        this.scheduler = scheduler;
+        this.lastSyncNanos = scheduler.nanoTime();
         this.most = most;
         this.outbox = outbox;
         this.loop =
@@ -56,7 +71,13 @@ final class SlowDiskHeartbeat implements AutoCloseable {
 
     private void tick() {
         Duration waiting = wait.current();
-        if (waiting.toNanos() > clock.heartbeatNanos() && waiting.compareTo(most) < 0) {
+        long count = syncs.getAsLong();
+        if (count != lastSyncs) {
+            lastSyncs = count;
+            lastSyncNanos = scheduler.nanoTime();
+        }
+        long stalledNanos = Math.min(waiting.toNanos(), scheduler.nanoTime() - lastSyncNanos);
+        if (waiting.toNanos() > clock.heartbeatNanos() && stalledNanos < most.toNanos()) {
             AbsentVoter.without(node.node().getCommittedMembers().getMembers()).forEach(to -> send(to, waiting));
         }
         boolean slow = waiting.compareTo(DiskWait.SLOW) > 0;

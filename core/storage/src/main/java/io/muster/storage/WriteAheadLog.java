@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private long highestIndex;
     private volatile LogRecord.Vote vote;
     private volatile boolean full;
+    private final AtomicLong syncs = new AtomicLong();
     private volatile LogEnd durableEnd = LogEnd.UNKNOWN;
     private ByteBuffer batch = ByteBuffer.allocateDirect(USUAL_BATCH);
 
@@ -143,6 +145,11 @@ public final class WriteAheadLog implements AutoCloseable {
         return full;
     }
 
+    /// Grows after each fsync that another may follow in the same call. May be called from any thread.
+    public long syncs() {
+        return syncs.get();
+    }
+
     /// The size of the next segment. May be called from any thread.
     public long nextSegmentBytes() {
         return sizes.after(capacity);
@@ -180,6 +187,7 @@ public final class WriteAheadLog implements AutoCloseable {
         padToPage();
         file.write(batch.flip(), position);
         file.force();
+        syncs.incrementAndGet();
         position += size;
         durableEnd = new LogEnd(sequence, position);
         entries.flushed();
@@ -290,6 +298,7 @@ public final class WriteAheadLog implements AutoCloseable {
         sequence++;
         path = segmentPath(sequence);
         file = next.take(path, nextSize(atLeast));
+        syncs.incrementAndGet();
         capacity = (int) file.size();
         position = 0;
         beginSegment();
