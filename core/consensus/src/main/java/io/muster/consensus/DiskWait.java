@@ -27,7 +27,6 @@ final class DiskWait {
     private volatile long lastSlowNanos;
     private volatile long lastSlowEnd;
     private final Deque<Wait> fsyncs = new ArrayDeque<>();
-    private long lastWaitNanos;
 
     private record Wait(long nanos, long endNanos) {}
 
@@ -45,7 +44,8 @@ final class DiskWait {
         waiting = true;
     }
 
-    void end() {
+    /// @param syncs the number of fsyncs during the wait
+    void end(long syncs) {
         long now = nanoTime.getAsLong();
         long waited = now - sinceNanos;
         if (waited > clock.heartbeatNanos()) {
@@ -56,19 +56,16 @@ final class DiskWait {
             lastSlowEnd = now;
             LOG.warn("the disk was slow: writing to the log took {} ms", waited / 1_000_000);
         }
-        lastWaitNanos = waited;
+        if (syncs > 0) {
+            if (fsyncs.size() == FSYNCS_KEPT) {
+                fsyncs.removeFirst();
+            }
+            fsyncs.add(new Wait(waited / syncs, now));
+        }
         waiting = false;
     }
 
-    /// Records that the wait which has just ended included an fsync. For the engine's thread, as are the figures.
-    void fsynced() {
-        if (fsyncs.size() == FSYNCS_KEPT) {
-            fsyncs.removeFirst();
-        }
-        fsyncs.add(new Wait(lastWaitNanos, nanoTime.getAsLong()));
-    }
-
-    /// The length of the last fsync; zero unless it was recent.
+    /// The length of the last fsync; zero unless it was recent. For the engine's thread, as are the next two.
     Duration lastFsync() {
         return Duration.ofNanos(fsyncs.isEmpty() || !isRecent(fsyncs.getLast()) ? 0 : fsyncs.getLast().nanos);
     }

@@ -45,9 +45,11 @@ final class EngineStore implements RaftStore {
 
     private void onDisk(DiskTask task) {
         try {
+            WriteAheadLog log = storage.log();
+            long syncs = log.syncs();
             wait.begin();
-            task.run(storage.log());
-            wait.end();
+            task.run(log);
+            wait.end(log.syncs() - syncs);
         } catch (Throwable fault) {
             halt.accept(fault);
             throw new IllegalStateException("halted", fault);
@@ -132,7 +134,6 @@ final class EngineStore implements RaftStore {
 
     @Override
     public void flush() {
-        boolean writes = firstUnflushed != Long.MAX_VALUE || applied.getAsLong() > loggedApplied;
         onDisk(log -> {
             long index = applied.getAsLong();
             if (index > loggedApplied) {
@@ -142,9 +143,6 @@ final class EngineStore implements RaftStore {
             log.flush();
             firstUnflushed = Long.MAX_VALUE;
         });
-        if (writes) {
-            wait.fsynced();
-        }
     }
 
     /// Measures an fsync, by repeating the record of the applied index.
@@ -154,7 +152,6 @@ final class EngineStore implements RaftStore {
                 log.append(new LogRecord.Committed(loggedApplied));
                 log.flush();
             });
-            wait.fsynced();
         }
     }
 

@@ -145,7 +145,7 @@ public final class WriteAheadLog implements AutoCloseable {
         return full;
     }
 
-    /// Grows after each fsync that another may follow in the same call. May be called from any thread.
+    /// The number of fsyncs for batches and new segments. May be called from any thread.
     public long syncs() {
         return syncs.get();
     }
