@@ -85,10 +85,12 @@ final class DiskTrial {
         boolean sickServe = move.kind() != Move.Kind.TRY_SLOW_WAL;
         for (SimulatedMember member : sickServe ? List.of(client, sick.getFirst()) : List.of(client)) {
             if (healthyQuorum || sickServe) {
-                keepAlive(member, LEASE, "a member does not renew a short lease");
+                keepAlive(member, LEASE, 0, "a member does not renew a short lease");
             }
             if (healthyQuorum) {
-                keepAlive(member, LONG_LEASE, "a healthy quorum does not renew a lease");
+                // With a slow WAL, a long lease is renewed like any write, so it may wait for the hand-over.
+                long dueMillis = sickServe ? 0 : failoverMillis(sick.contains(leader));
+                keepAlive(member, LONG_LEASE, dueMillis, "a healthy quorum does not renew a lease");
             }
         }
         world.runUntil(time(TRIAL_MILLIS + TTL_MILLIS / 2));
@@ -168,13 +170,13 @@ final class DiskTrial {
     }
 
     // A client gives its lease up one TTL after the last response.
-    private void keepAlive(SimulatedMember client, long lease, String failure) {
+    private void keepAlive(SimulatedMember client, long lease, long dueMillis, String failure) {
         for (long millis = WRITE_INTERVAL_MILLIS; millis < TRIAL_MILLIS; millis += RENEWAL_MILLIS) {
             expect(
                     client,
                     millis,
                     LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
-                    TTL_MILLIS - RENEWAL_MILLIS,
+                    Math.max(TTL_MILLIS - RENEWAL_MILLIS, dueMillis - millis),
                     response -> response instanceof LeaseKeepAliveResponse renewed && renewed.getTTL() > 0,
                     failure);
         }
