@@ -9,6 +9,9 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -38,6 +41,32 @@ final class BlobFiles {
             } catch (IOException e) {
                 throw Failures.of(directory, e);
             }
+        }
+    }
+
+    /// All that the directory holds, used or not.
+    static List<Path> in(Path directory) {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> String.valueOf(file.getFileName()).matches("\\d{1,18}\\.blob"))
+                    .toList();
+        } catch (IOException e) {
+            throw Failures.of(directory, e);
+        }
+    }
+
+    /// RocksDB never deletes a blob file without a footer, which an interrupted flush or merge leaves.
+    ///
+    /// @param earlier the files from before the database was opened, so that no running merge is writing them
+    static void deleteUnused(RocksDB db, Path directory, List<Path> earlier) throws RocksDBException {
+        Set<Long> used = live(db, directory).stream().map(BlobFiles::number).collect(Collectors.toSet());
+        try {
+            for (Path file : earlier) {
+                if (!used.contains(number(file))) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        } catch (IOException e) {
+            throw Failures.of(directory, e);
         }
     }
 

@@ -81,6 +81,7 @@ final class Database implements Backend {
         if (mode.writes()) {
             Failures.requireSpace(directory);
         }
+        List<Path> earlierBlobs = mode == Mode.WRITE ? BlobFiles.in(directory) : List.of();
         RocksSettings settings = new RocksSettings(mode);
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         for (Table table : Table.values()) {
@@ -103,6 +104,9 @@ final class Database implements Backend {
         try {
             if (mode != Mode.SALVAGE) {
                 database.guard.run(() -> BlobFiles.requireComplete(database.db, directory));
+            }
+            if (!earlierBlobs.isEmpty()) {
+                database.guard.run(() -> BlobFiles.deleteUnused(database.db, directory, earlierBlobs));
             }
             return database;
         } catch (RuntimeException e) {

@@ -1,5 +1,7 @@
 package io.muster.mvcc.disk;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,6 +46,26 @@ class BlobFilesTest {
             var failure = assertThrows(DamagedStoreException.class, () -> Database.open(store, mode));
             String message = String.valueOf(failure.getMessage());
             assertTrue(message.contains(newest.getFileName() + " is truncated"), message);
+        }
+    }
+
+    @Test
+    void onlyAWriterDeletesTheFileOfAnInterruptedFlush(@TempDir Path store) throws IOException {
+        byte[] key = {1};
+        byte[] value = new byte[1000];
+        NativeLibrary.load();
+        try (Database database = Database.open(store, Database.Mode.CREATE)) {
+            database.write(List.of(new Mutation(Table.VALUES, key, value)));
+            database.flush();
+        }
+        Path unfinished = Files.write(store.resolve("000099.blob"), new byte[2000]);
+
+        Database.open(store, Database.Mode.READ).close();
+        assertTrue(Files.exists(unfinished));
+
+        try (Database database = Database.open(store, Database.Mode.WRITE)) {
+            assertFalse(Files.exists(unfinished));
+            assertArrayEquals(value, database.get(Table.VALUES, key));
         }
     }
 }
