@@ -111,7 +111,7 @@ final class HistoryWatch {
             }
         }
         Set<Long> conflicting = claims().stream()
-                .filter(own.claim()::conflictsWith)
+                .filter(own::conflictsWith)
                 .map(HistoryClaim::member)
                 .collect(Collectors.toUnmodifiableSet());
         for (HistoryClaim other : claims()) {

@@ -37,6 +37,8 @@ final class OwnHistory {
     private final Storage storage;
     private final Store store;
     private final RaftEngine engine;
+    // Only a repair keeps the ID with an empty log. Any other history could not have granted it.
+    private final boolean repairing;
     private History history;
     private boolean unsaved;
     private boolean holds;
@@ -56,6 +58,7 @@ final class OwnHistory {
         this.store = store;
         this.engine = engine;
         this.history = recover(storage, engine.lastIndex());
+        this.repairing = history.hasId() && engine.lastIndex() == 0;
         this.holds = history.hasId() && logHolds(history);
         this.claim = currentClaim();
         this.greeting = new Greeting(claim.encode());
@@ -67,7 +70,7 @@ final class OwnHistory {
             History found = saved;
             Snapshot snapshot = storage.recovered().snapshot().orElse(null);
             if (lastIndex == 0) {
-                found = History.BLANK;
+                found = saved.hasId() && storage.isBeingRepaired() ? History.BLANK.joining(saved) : History.BLANK;
             } else if (lastIndex == saved.start()) {
                 found = History.from(saved.origin(), saved.start());
             } else if (saved.equals(History.INHERITED)
@@ -167,10 +170,18 @@ final class OwnHistory {
 
     /// See [HistoryClaim#mayJoin]. A member that only expects its history has applied nothing either.
     boolean mayJoin(HistoryClaim other) {
+        if (repairing) {
+            return false;
+        }
         History theirs = other.history();
         boolean onlyExpects = history.index() > 0 && !holds && !receivesSnapshot;
         boolean sameOrigin = theirs.origin() == history.origin() && theirs.index() > 0;
         return claim.mayJoin(other) || (onlyExpects && sameOrigin && other.holds() && theirs.id() != history.id());
+    }
+
+    /// See [HistoryClaim#conflictsWith].
+    boolean conflictsWith(HistoryClaim other) {
+        return claim.conflictsWith(other) || (repairing && other.holds() && !claim.sharesHistoryWith(other));
     }
 
     /// Takes over the history of another member.

@@ -74,6 +74,9 @@ record Quarantine(Path member, Path wal) implements DamageFiles {
                 LOG.warn("the damaged files are in {}; delete them when the cause is known", folder);
             }
         }
+        // Even if empty, it tells a repair from a lost disk.
+        FilePermissions.makeDirectory(member.resolve(FOLDER));
+        DataDir.force(member);
     }
 
     private List<Source> sources() {

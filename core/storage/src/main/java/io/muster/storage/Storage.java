@@ -170,6 +170,11 @@ public final class Storage implements AutoCloseable {
         files.saveLogEnd(log.durableEnd());
     }
 
+    /// See [DataReplacement#isUnderWay].
+    public boolean isBeingRepaired() throws IOException {
+        return DataReplacement.isUnderWay(files);
+    }
+
     public DamageFiles damage() {
         return files.damage();
     }

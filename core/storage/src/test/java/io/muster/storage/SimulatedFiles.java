@@ -17,6 +17,7 @@ public final class SimulatedFiles implements MemberFiles {
     private Runnable settingAside = () -> {};
     private Precedence precedence = Precedence.NONE;
     private boolean lacking;
+    private boolean hasOld;
     private LogEnd logEnd = LogEnd.UNKNOWN;
 
     public SimulatedFiles(Path directory) {
@@ -108,15 +109,18 @@ public final class SimulatedFiles implements MemberFiles {
 
             @Override
             public boolean hasOld() {
-                return false;
+                return hasOld;
             }
 
             @Override
-            public void deleteOld() {}
+            public void deleteOld() {
+                hasOld = false;
+            }
 
             @Override
             public void setAside() {
                 logEnd = LogEnd.UNKNOWN;
+                hasOld = true;
                 settingAside.run();
             }
         };

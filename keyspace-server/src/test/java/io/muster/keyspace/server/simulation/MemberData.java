@@ -37,7 +37,6 @@ final class MemberData {
     private boolean restoring;
     private boolean spoiled;
     private boolean hasLostSector;
-    private @Nullable SimulatedHistory repairedIn;
 
     /// @param log that of the running process; null when there is none
     /// @param forcing called before each force
@@ -150,7 +149,7 @@ final class MemberData {
         for (SimulatedMember other : world.members()) {
             if (other.id() != id
                     && other.data().files.isLacking()
-                    && other.data().repairedIn == history
+                    && other.data().record.repairedIn() == history
                     && members.member(other.id()).isPresent()
                     && !history.isRemoved(id)) {
                 world.found("members " + other.id() + " and " + id + " are repaired at once");
@@ -159,9 +158,9 @@ final class MemberData {
         disk.clear();
         v3.directory().discard();
         record = new MemberRecord(world, id, Origin.EMPTY);
+        record.repairIn(history);
         spoiled = false;
         hasLostSector = false;
-        repairedIn = history;
         world.histories().all().forEach(each -> each.losesDiskOf(id));
     }
 

@@ -33,6 +33,7 @@ final class MemberRecord {
     private long committed;
     private long acknowledged;
     private @Nullable SimulatedHistory joined;
+    private @Nullable SimulatedHistory repairedIn;
     private boolean forced;
     private boolean forked;
     private boolean guessed;
@@ -46,7 +47,19 @@ final class MemberRecord {
 
     /// The history of its log. Without entries, it is the one that the member would begin or continue.
     SimulatedHistory history() {
-        return joined == null ? world.histories().of(origin) : joined;
+        SimulatedHistory known = joined == null ? repairedIn : joined;
+        return known == null ? world.histories().of(origin) : known;
+    }
+
+    /// The member has set its data of this history aside, and may take that of no other.
+    void repairIn(SimulatedHistory history) {
+        repairedIn = history;
+    }
+
+    /// The history in which the member has set its earlier data aside, if any.
+    @Nullable
+    SimulatedHistory repairedIn() {
+        return repairedIn;
     }
 
     /// Whether it has entries or a snapshot beyond its origin.
@@ -176,6 +189,10 @@ final class MemberRecord {
         }
         SimulatedHistory source =
                 leader != null && sources.contains(leader.history()) ? leader.history() : sources.getLast();
+        if (repairedIn != null && source != repairedIn && !hasLog()) {
+            world.found(
+                    "member " + id + " is being repaired in " + repairedIn + " and takes " + what + " of " + source);
+        }
         boolean blank = origin.isEmpty() && terms.isEmpty();
         // A forced start shares its past with the history that it has left, so the first guess may have been wrong.
         boolean corrected = guessed && entries.values().stream().allMatch(source.log()::has);

@@ -161,6 +161,8 @@ final class Recovery {
         List<Long> holders = sharing(kept).stream().map(SimulatedMember::id).toList();
         return members(kept).stream()
                 .filter(member -> member.history() != kept && member.isRunning() && !member.wasStoppedAsOdd())
+                // Without a log, a member under repair knows only the initial members, so it cannot count the voters.
+                .filter(member -> member.hasLog() || member.data().record().repairedIn() == null)
                 // A member below the cluster version is sent nothing.
                 .filter(member -> !member.awaitsRestart())
                 .noneMatch(member -> member.member().voters().stream()
@@ -171,7 +173,9 @@ final class Recovery {
 
     private static boolean mayJoin(SimulatedHistory history, SimulatedMember member) {
         Origin origin = member.history().origin();
-        return !member.hasLog() && (origin.isEmpty() || origin.equals(history.origin()));
+        return !member.hasLog()
+                && member.data().record().repairedIn() == null
+                && (origin.isEmpty() || origin.equals(history.origin()));
     }
 
     private static boolean hasRemoved(SimulatedHistory history) {
