@@ -44,6 +44,10 @@ final class PlantedRepairBugs {
                                 .pop()
                                 .iconst_0())),
                 bug(
+                        "unbound-repair",
+                        "A member that has set its files aside joins the first history that reaches it.",
+                        Mutation.returns("storage.Storage", "isBeingRepaired", 0)),
+                bug(
                         "kept-grant",
                         "A repaired member does not return its grant.",
                         Mutation.returns("member.repair.RepairRequests", "endRepair", 0)));
