@@ -7,11 +7,15 @@ import io.muster.keyspace.store.Tree;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccView;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The end of a schedule: all faults end, the operator repairs what only an operator can, and the members must
 /// agree.
@@ -49,13 +53,7 @@ final class Recovery {
         }
         await("the cluster version is not raised", () -> isRaisedIfPossible(kept) && agree(kept, members(kept)));
         await("damage is not repaired", () -> isRepaired(kept) && agree(kept, members(kept)));
-        long limit = world.timeline().nanos() + LIFETIME_NANOS_MAX;
-        while (hasTemporary(kept.log().image().root())) {
-            if (world.timeline().nanos() > limit) {
-                throw new Violation("keys have outlived their time");
-            }
-            goOn();
-        }
+        awaitExpiry(kept);
         compareStates();
         if (world.v3().isUsed()) {
             try {
@@ -64,6 +62,20 @@ final class Recovery {
                 // A wrong response explains more than the lack of progress that follows from it.
                 world.v3().check();
             }
+        }
+    }
+
+    // A write may still wait for a stall that began before the faults ended. Its TTL starts when it is committed.
+    private void awaitExpiry(SimulatedHistory kept) {
+        Set<Instant> seen = new HashSet<>();
+        long limit = 0;
+        for (List<Instant> keys = temporary(kept); !keys.isEmpty(); keys = temporary(kept)) {
+            if (seen.addAll(keys)) {
+                limit = world.timeline().nanos() + LIFETIME_NANOS_MAX;
+            } else if (world.timeline().nanos() > limit) {
+                throw new Violation("keys have outlived their time");
+            }
+            goOn();
         }
     }
 
@@ -273,10 +285,15 @@ final class Recovery {
         world.check();
     }
 
-    private static boolean hasTemporary(Tree tree) {
-        return tree.expiration() != null
-                || (tree instanceof Tree.Directory directory
-                        && directory.children().values().stream().anyMatch(Recovery::hasTemporary));
+    /// The expiration of each key that has one.
+    private static List<Instant> temporary(SimulatedHistory history) {
+        return expirations(history.log().image().root()).toList();
+    }
+
+    private static Stream<Instant> expirations(Tree tree) {
+        Stream<Tree> children =
+                tree instanceof Tree.Directory directory ? directory.children().values().stream() : Stream.empty();
+        return Stream.concat(Stream.ofNullable(tree.expiration()), children.flatMap(Recovery::expirations));
     }
 
     private String state() {
