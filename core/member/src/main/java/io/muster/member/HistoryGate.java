@@ -80,6 +80,12 @@ final class HistoryGate implements FrameReceiver {
             if (self.holds() && other.holds() && self.sharesHistoryWith(other)) {
                 frames.onFrame(from, frame);
             }
+        } else if (kind == FrameKind.CHECKSUM) {
+            // A member that only expects its history may yet join another, whose entries have the same indexes.
+            if (self.sharesHistoryWith(other)
+                    && (self.holds() || !self.history().hasId())) {
+                frames.onFrame(from, frame);
+            }
         } else if (self.sharesHistoryWith(other) || (isForwarded(kind) && self.beginsWith(other))) {
             frames.onFrame(from, frame);
         }
