@@ -64,10 +64,7 @@ final class HealingCheck {
         Path mark = member.disks().dataDir().resolve("member/damaged");
         Duration limit = cluster.plants(PlantedBug.UNNOTICED_DAMAGE) ? PLANTED_LIMIT : ChaosCluster.RECOVERY_LIMIT;
         try {
-            Eventually.await("the damaged file to be replaced", limit, () -> {
-                member.running().requireAlive();
-                return !damage.persists() || kind.isSuperseded(damage.file(), member.disks());
-            });
+            awaitReplacement(kind, damage, limit);
             Eventually.await("the end of the repair", ChaosCluster.RECOVERY_LIMIT, () -> {
                 member.running().requireAlive();
                 return !Files.exists(mark) && !isRepairing() && member.client().healthy();
@@ -82,6 +79,27 @@ final class HealingCheck {
         if (!member.id().equals(id)) {
             cluster.violations().add("a repair changed the ID of " + member.name() + " after " + damage);
         }
+    }
+
+    private void awaitReplacement(FileKind kind, Damage damage, Duration limit) {
+        try {
+            Eventually.await("the damaged file to be replaced", limit, () -> {
+                member.running().requireAlive();
+                return !damage.persists() || kind.isSuperseded(damage.file(), member.disks());
+            });
+        } catch (IllegalStateException e) {
+            if (kind != FileKind.BLOB || !member.runs() || !wasUnused(damage)) {
+                throw e;
+            }
+        }
+    }
+
+    // RocksDB keeps a blob file that it no longer uses if the footer is unreadable. The next start deletes it.
+    private boolean wasUnused(Damage damage) {
+        member.running().stop();
+        member.start();
+        member.awaitIndex(0);
+        return !damage.persists() && !output().contains("is damaged");
     }
 
     private boolean isRepairing() {

@@ -68,4 +68,22 @@ class BlobFilesTest {
             assertArrayEquals(value, database.get(Table.VALUES, key));
         }
     }
+
+    @Test
+    void aDamagedFileThatBecomesObsoleteIsDeletedByTheNextStart(@TempDir Path store) throws IOException {
+        byte[] key = {1};
+        NativeLibrary.load();
+        Path blob;
+        try (Database database = Database.open(store, Database.Mode.CREATE)) {
+            database.write(List.of(new Mutation(Table.VALUES, key, new byte[1000])));
+            database.flush();
+            blob = BlobFiles.in(store).getFirst();
+            Files.write(blob, new byte[Math.toIntExact(Files.size(blob))]);
+            database.write(List.of(new Mutation(Table.VALUES, key, new byte[1])));
+            database.reclaimSpace();
+            database.verify(_ -> {});
+        }
+        Database.open(store, Database.Mode.WRITE).close();
+        assertFalse(Files.exists(blob));
+    }
 }
