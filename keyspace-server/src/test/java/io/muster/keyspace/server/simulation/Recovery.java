@@ -65,13 +65,18 @@ final class Recovery {
         }
     }
 
-    // A write may still wait for a stall that began before the faults ended. Its TTL starts when it is committed.
+    // A stall may outlast the other faults. It delays expiry, and writes, whose TTL starts when they are committed.
     private void awaitExpiry(SimulatedHistory kept) {
+        long delayedUntil = members(kept).stream()
+                .filter(SimulatedMember::isRunning)
+                .mapToLong(member -> member.process().delayedUntil())
+                .max()
+                .orElse(0);
         Set<Instant> seen = new HashSet<>();
         long limit = 0;
         for (List<Instant> keys = temporary(kept); !keys.isEmpty(); keys = temporary(kept)) {
             if (seen.addAll(keys)) {
-                limit = world.timeline().nanos() + LIFETIME_NANOS_MAX;
+                limit = Math.max(delayedUntil, world.timeline().nanos()) + LIFETIME_NANOS_MAX;
             } else if (world.timeline().nanos() > limit) {
                 throw new Violation("keys have outlived their time");
             }

@@ -24,6 +24,7 @@ public final class SimulatedProcess implements Scheduler {
     private int v3TaskNanosMax = TASK_NANOS_MAX;
     private long walNanos;
     private long v3StalledUntil;
+    private long lastTaskEnd;
 
     /// @param afterTask called when a task has ended, outside the frames of the program
     public SimulatedProcess(Timeline timeline, RandomGenerator random, Runnable afterTask) {
@@ -69,6 +70,11 @@ public final class SimulatedProcess implements Scheduler {
     /// Lets the loop that writes the v3 store stand still.
     public void stallV3(long nanos) {
         v3StalledUntil = timeline.nanos() + nanos;
+    }
+
+    /// The time at which the pauses, stalls and slow tasks that have begun will be over.
+    public long delayedUntil() {
+        return Math.max(lastTaskEnd, Math.max(pausedUntil, v3StalledUntil));
     }
 
     public boolean isPaused() {
@@ -212,6 +218,7 @@ public final class SimulatedProcess implements Scheduler {
                 current = before;
                 busy = false;
             }
+            lastTaskEnd = Math.max(lastTaskEnd, timeline.nanos());
             busyUntil = timeline.nanos() + random.nextInt(name.startsWith("v3") ? v3TaskNanosMax : TASK_NANOS_MAX);
             wake();
             if (before == null) {
