@@ -116,7 +116,8 @@ class EtcdctlProcessIT {
                 exit 7
                 """);
 
-        Command locked = shell("$CTL lock --ttl 60 job sh program");
+        // A test run under nohup passes on an ignored HUP, which no shell can trap.
+        Command locked = shell("env --default-signal=HUP $CTL lock --ttl 60 job sh program");
         assertEquals(
                 "7 USR1\nUSR2\nALRM\nHUP\nTERM\nprocess\n", locked.exitCode() + " " + locked.output(), locked.errors());
         assertTrue(cluster.client(0)
