@@ -164,6 +164,10 @@ final class MemberData {
         world.histories().all().forEach(each -> each.losesDiskOf(id));
     }
 
+    boolean isBeingRepaired() {
+        return files.isLacking() && record.repairedIn() != null;
+    }
+
     boolean isSpoiled() {
         return spoiled;
     }

@@ -45,7 +45,9 @@ final class Operator {
                         !member.isUp()
                                 && !member.hasLeft()
                                 && member.hasLog()
-                                && !member.data().isSpoiled();
+                                && !member.data().isSpoiled()
+                                // Such a member refuses a forced start, because it lacks data.
+                                && !member.data().isBeingRepaired();
                 };
         if (!possible) {
             return;
