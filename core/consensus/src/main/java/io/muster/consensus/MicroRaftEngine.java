@@ -226,6 +226,7 @@ public final class MicroRaftEngine implements RaftEngine {
             emptyLog.hear(message, allowed -> firstElection.hear(allowed, transfer::handle));
         }
         urgent.heard(message);
+        slowVoters.heard(message);
     }
 
     private void applied(long index) {
