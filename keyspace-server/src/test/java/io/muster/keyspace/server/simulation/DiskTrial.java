@@ -10,8 +10,12 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.mvcc.api.Result;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
 /// The liveness checks for slow disks. They need a cluster without other faults, so they follow the [Recovery].
@@ -34,6 +38,10 @@ final class DiskTrial {
     private static final long HANDOVER_MILLIS = 7_000;
     // Votes may be split. Each round takes the candidate's fsync and two of a voter.
     private static final int ELECTION_ROUNDS = 12;
+    // Any election may be lost by chance. The next begins within two election timeouts.
+    private static final long ROUND_MILLIS = 2_000;
+    private static final long EXTRA_ROUNDS_MILLIS = 2_500;
+    private static final long POLL_MILLIS = 50;
     private static final long LEASE = 0x7121a1;
 
     // Timers of a lease with checkpoints are not extended in memory, so its keepalives need the log.
@@ -44,7 +52,14 @@ final class DiskTrial {
 
     private final World world;
     private final Move move;
+    private final Set<Candidacy> candidacies = new HashSet<>();
+    private final List<Late> late = new ArrayList<>();
     private long beginNanos;
+    private long nextRoundMillis = Long.MAX_VALUE;
+
+    private record Candidacy(long member, long term) {}
+
+    private record Late(long sentMillis, String failure) {}
 
     DiskTrial(World world, Move move) {
         this.world = world;
@@ -80,26 +95,65 @@ final class DiskTrial {
             world.tell(move.text());
             sick.forEach(this::sicken);
         });
+        if (healthyQuorum) {
+            watchElections(voters, term);
+        }
         write(client, healthyQuorum ? failoverMillis(sick.contains(leader)) : TRIAL_MILLIS);
         // During a slow fsync, a process's loops run ahead of the world's time, so it cannot serve requests in time.
         boolean sickServe = move.kind() != Move.Kind.TRY_SLOW_WAL;
         for (SimulatedMember member : sickServe ? List.of(client, sick.getFirst()) : List.of(client)) {
             if (healthyQuorum || sickServe) {
-                keepAlive(member, LEASE, 0, "a member does not renew a short lease");
+                keepAlive(member, LEASE, 0, _ -> world::found, "a member does not renew a short lease");
             }
             if (healthyQuorum) {
                 // With a slow WAL, a long lease is renewed like any write, so it may wait for the hand-over.
                 long dueMillis = sickServe ? 0 : failoverMillis(sick.contains(leader));
-                keepAlive(member, LONG_LEASE, dueMillis, "a healthy quorum does not renew a lease");
+                keepAlive(member, LONG_LEASE, dueMillis, this::judgeLater, "a healthy quorum does not renew a lease");
             }
         }
         world.runUntil(time(TRIAL_MILLIS + TTL_MILLIS / 2));
         world.check();
 
+        requireInTime(failoverMillis(sick.contains(leader)));
         boolean elected =
                 voters.stream().anyMatch(member -> member.member().status().term() != term);
         if (elected && !(healthyQuorum && sick.contains(leader))) {
             throw new Violation("slow disks caused an election, although no quorum is faster than the leader");
+        }
+    }
+
+    private void watchElections(List<SimulatedMember> voters, long formerTerm) {
+        for (long millis = 0; millis < TRIAL_MILLIS; millis += POLL_MILLIS) {
+            long now = millis;
+            at(now, () -> {
+                for (SimulatedMember voter : voters) {
+                    long term = voter.member().status().term();
+                    if (term > formerTerm
+                            && voter.member().progress().voteId() == voter.id()
+                            && candidacies.add(new Candidacy(voter.id(), term))) {
+                        nextRoundMillis = now + ROUND_MILLIS;
+                    }
+                }
+                if (voters.stream().anyMatch(SimulatedMember::isLeader)) {
+                    nextRoundMillis = Long.MAX_VALUE;
+                } else if (now > nextRoundMillis) {
+                    world.found("a healthy quorum does not repeat a lost election within " + ROUND_MILLIS + " ms");
+                }
+            });
+        }
+    }
+
+    // Only the end of the trial shows whether an election had to be repeated.
+    private Consumer<String> judgeLater(long sentMillis) {
+        return failure -> late.add(new Late(sentMillis, failure));
+    }
+
+    private void requireInTime(long failoverMillis) {
+        long electedMillis = candidacies.size() < 2 ? 0 : failoverMillis + EXTRA_ROUNDS_MILLIS;
+        for (Late request : late) {
+            if (request.sentMillis() >= electedMillis) {
+                throw new Violation(request.failure());
+            }
         }
     }
 
@@ -159,18 +213,26 @@ final class DiskTrial {
             if (millis < fastFromMillis) {
                 at(millis, () -> world.v3().servicesOf(client).call(put, _ -> {}));
             } else {
-                expect(client, millis, put, WRITE_MILLIS, _ -> true, "a healthy quorum does not commit a write");
+                expect(
+                        client,
+                        millis,
+                        put,
+                        WRITE_MILLIS,
+                        _ -> true,
+                        judgeLater(millis),
+                        "a healthy quorum does not commit a write");
             }
         }
     }
 
     private void grant(SimulatedMember client, long millis, long lease, long ttlMillis) {
         var grant = LeaseGrantRequest.newBuilder().setID(lease).setTTL(ttlMillis / 1000);
-        expect(client, millis, grant.build(), -millis, _ -> true, "a lease is not granted");
+        expect(client, millis, grant.build(), -millis, _ -> true, world::found, "a lease is not granted");
     }
 
     // A client gives its lease up one TTL after the last response.
-    private void keepAlive(SimulatedMember client, long lease, long dueMillis, String failure) {
+    private void keepAlive(
+            SimulatedMember client, long lease, long dueMillis, LongFunction<Consumer<String>> report, String failure) {
         for (long millis = WRITE_INTERVAL_MILLIS; millis < TRIAL_MILLIS; millis += RENEWAL_MILLIS) {
             expect(
                     client,
@@ -178,19 +240,26 @@ final class DiskTrial {
                     LeaseKeepAliveRequest.newBuilder().setID(lease).build(),
                     Math.max(TTL_MILLIS - RENEWAL_MILLIS, dueMillis - millis),
                     response -> response instanceof LeaseKeepAliveResponse renewed && renewed.getTTL() > 0,
+                    report.apply(millis),
                     failure);
         }
     }
 
     private void expect(
-            SimulatedMember client, long millis, Message request, long limit, Predicate<Message> good, String failure) {
+            SimulatedMember client,
+            long millis,
+            Message request,
+            long limit,
+            Predicate<Message> good,
+            Consumer<String> report,
+            String failure) {
         boolean[] done = {false};
         at(millis, () -> world.v3().servicesOf(client).call(request, result -> {
             done[0] |= result instanceof Result.Ok<? extends Message> ok && good.test(ok.value());
         }));
         at(millis + limit, () -> {
             if (!done[0]) {
-                world.found(failure + " within " + limit + " ms, " + millis + " ms after a disk became slow");
+                report.accept(failure + " within " + limit + " ms, " + millis + " ms after a disk became slow");
             }
         });
     }
