@@ -67,6 +67,12 @@ final class MemberRecord {
         return !terms.isEmpty();
     }
 
+    /// Whether its log ends before a committed first batch. It then looks like that of a second bootstrap.
+    boolean missedFirstBatch() {
+        CommittedLog log = history().log();
+        return log.firstBatch() <= log.last() && (terms.isEmpty() || terms.lastKey() < log.firstBatch());
+    }
+
     /// The last entry that it has known to be committed.
     long committed() {
         return committed;

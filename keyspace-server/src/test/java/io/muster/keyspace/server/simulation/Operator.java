@@ -113,7 +113,9 @@ final class Operator {
         Set<Long> lost = new HashSet<>(Set.of(member.id()));
         Set<Set<Long>> groups = new HashSet<>(Set.of(history.voters()));
         for (SimulatedMember other : world.members()) {
-            if (!other.data().hasCaughtUp(history) || unwanted.contains(other.id())) {
+            if (!other.data().hasCaughtUp(history)
+                    || other.data().record().missedFirstBatch()
+                    || unwanted.contains(other.id())) {
                 lost.add(other.id());
             }
             if (other.isRunning() && other.history() == history) {
