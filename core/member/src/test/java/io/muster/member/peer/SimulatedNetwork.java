@@ -342,7 +342,8 @@ public final class SimulatedNetwork {
             } else if (cut.contains(way) || target.process.isPaused()) {
                 deliverAt(timeline.nanos() + RESEND_NANOS);
             } else if (dueNanos(next) > timeline.nanos()) {
-                deliverAt(dueNanos(next));
+                // The link may be healed before a large frame is through.
+                deliverAt(Math.min(dueNanos(next), timeline.nanos() + RESEND_NANOS));
             } else {
                 deliveredNanos = timeline.nanos();
                 sent.remove();
