@@ -261,12 +261,21 @@ final class Recovery {
 
     private void await(String failure, BooleanSupplier done) {
         long limit = world.timeline().nanos() + LIMIT_NANOS;
+        long withLog = countLogs();
         while (!done.getAsBoolean()) {
-            if (world.timeline().nanos() > limit) {
+            // Members join one at a time, and a snapshot in the simulator's tiny parts takes many round trips.
+            if (countLogs() > withLog) {
+                withLog = countLogs();
+                limit = world.timeline().nanos() + LIMIT_NANOS;
+            } else if (world.timeline().nanos() > limit) {
                 throw new Violation(failure + " a minute after all faults have ended: " + state());
             }
             goOn();
         }
+    }
+
+    private long countLogs() {
+        return world.members().stream().filter(SimulatedMember::hasLog).count();
     }
 
     // A member may still halt because of an earlier fault of its disk.
