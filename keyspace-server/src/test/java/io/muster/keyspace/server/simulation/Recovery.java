@@ -261,11 +261,11 @@ final class Recovery {
 
     private void await(String failure, BooleanSupplier done) {
         long limit = world.timeline().nanos() + LIMIT_NANOS;
-        long withLog = countLogs();
+        long caughtUp = countCaughtUp();
         while (!done.getAsBoolean()) {
             // Members join one at a time, and a snapshot in the simulator's tiny parts takes many round trips.
-            if (countLogs() > withLog) {
-                withLog = countLogs();
+            if (countCaughtUp() > caughtUp) {
+                caughtUp = countCaughtUp();
                 limit = world.timeline().nanos() + LIMIT_NANOS;
             } else if (world.timeline().nanos() > limit) {
                 throw new Violation(failure + " a minute after all faults have ended: " + state());
@@ -274,8 +274,10 @@ final class Recovery {
         }
     }
 
-    private long countLogs() {
-        return world.members().stream().filter(SimulatedMember::hasLog).count();
+    private long countCaughtUp() {
+        return world.members().stream()
+                .filter(member -> member.applied() == member.history().log().last())
+                .count();
     }
 
     // A member may still halt because of an earlier fault of its disk.
