@@ -426,6 +426,8 @@ final class SimulatedMember {
     private void end(SimulatedProcess ending) {
         ending.end();
         if (process == ending) {
+            // Entries that it has sent may arrive although it never wrote them.
+            announceEntries();
             process = null;
             running = null;
         }
