@@ -1,8 +1,8 @@
 package io.muster.storage;
 
-import java.util.List;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 
 /// The failure to fit a file on the disk. It only concerns a file that nothing depends on yet; its remains
