@@ -227,7 +227,6 @@ public final class DiscoveryServer implements AutoCloseable {
                         metrics.meters()),
                 usage.bodyBytes,
                 usage.responseBytes,
-                usage.responseBytes,
                 edge.port().patience(),
                 usage::clientWasTooSlow,
                 ClientPolicy.STRICT);

@@ -1,6 +1,8 @@
 package io.muster.mvcc;
 
 import com.google.protobuf.Message;
+import io.muster.common.admission.Budget;
+import io.muster.common.os.HeapShare;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
@@ -28,6 +30,7 @@ public final class MvccStore {
     private final UndoLog undo;
     private final Purger purger;
     private final RangeCounts counts = new RangeCounts();
+    private final Budget sortBytes = new Budget("its limit for sorting", HeapShare.V3_SORTS.bytes());
     private StoredState stored;
 
     /// The number of the write that completed `stored`.
@@ -185,7 +188,7 @@ public final class MvccStore {
 
     private synchronized StoreView newView() {
         Backend.View snapshot = backend.view();
-        return new StoreView(snapshot, tables.over(snapshot, storedWrite), stored, counts);
+        return new StoreView(snapshot, tables.over(snapshot, storedWrite), stored, counts, sortBytes);
     }
 
     private synchronized StoredState beginEntry() {

@@ -8,11 +8,14 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.kv.KeptChange;
+import io.muster.mvcc.kv.RangeChunks;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 
 /// The store after one log entry. Its methods may read from disk. A response's header has only the revision.
 public interface MvccView extends AutoCloseable {
@@ -28,6 +31,18 @@ public interface MvccView extends AutoCloseable {
 
     /// Runs a transaction without puts and deletes, if the identity may.
     Result<TxnResponse> read(TxnRequest request, Identity identity, ResponseMemory memory);
+
+    /// Like [#range], for a response of any size. This view must stay open until it is sent.
+    Result<Outline<RangeResponse>> outline(RangeRequest request, Identity identity);
+
+    /// Like [#read], for a response of any size. This view must stay open until it is sent.
+    Result<Outline<TxnResponse>> outline(TxnRequest request, Identity identity);
+
+    /// The responses of `RangeStream`, if the identity may read them. This view must stay open until they are sent.
+    Result<RangeChunks> chunks(RangeRequest request, Identity identity);
+
+    /// Replaces this view with one that reports its work, see [io.muster.mvcc.backend.MeteredView].
+    MvccView metered(IntConsumer work);
 
     /// The reads of the console, with the permissions of an identity.
     Inspector inspect(Identity identity);

@@ -1,5 +1,6 @@
 package io.muster.mvcc;
 
+import io.muster.common.admission.Budget;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.HashKVResponse;
@@ -9,23 +10,28 @@ import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.MeteredView;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.kv.History;
 import io.muster.mvcc.kv.KeptChange;
 import io.muster.mvcc.kv.Keys;
+import io.muster.mvcc.kv.RangeChunks;
 import io.muster.mvcc.kv.RangeCounts;
+import io.muster.mvcc.kv.RangeOutlines;
 import io.muster.mvcc.kv.RangeQuery;
 import io.muster.mvcc.kv.Transaction;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -36,28 +42,37 @@ final class StoreView implements MvccView, Backend.View {
     private final AtomicInteger sharers;
     private final StoredState stored;
     private final RangeCounts counts;
+    private final Budget sortBytes;
+    private final RangeOutlines outlines;
     private final Keys keys;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /// @param cached the snapshot behind the cache. It is for single keys only: scans and hashes would displace them.
-    StoreView(Backend.View snapshot, TableReader cached, StoredState stored, RangeCounts counts) {
-        this(snapshot, cached, new AtomicInteger(1), stored, counts);
+    StoreView(Backend.View snapshot, TableReader cached, StoredState stored, RangeCounts counts, Budget sortBytes) {
+        this(snapshot, cached, new AtomicInteger(1), stored, counts, sortBytes);
     }
 
     private StoreView(
-            Backend.View snapshot, TableReader cached, AtomicInteger sharers, StoredState stored, RangeCounts counts) {
+            Backend.View snapshot,
+            TableReader cached,
+            AtomicInteger sharers,
+            StoredState stored,
+            RangeCounts counts,
+            Budget sortBytes) {
         this.snapshot = snapshot;
         this.cached = cached;
         this.sharers = sharers;
         this.stored = stored;
         this.counts = counts;
+        this.sortBytes = sortBytes;
+        this.outlines = new RangeOutlines(counts, sortBytes);
         this.keys = new Keys(snapshot, stored.totals());
     }
 
     /// Another view of the same state. This one must be open.
     StoreView share() {
         sharers.incrementAndGet();
-        return new StoreView(snapshot, cached, sharers, stored, counts);
+        return new StoreView(snapshot, cached, sharers, stored, counts, sortBytes);
     }
 
     @Override
@@ -92,7 +107,7 @@ final class StoreView implements MvccView, Backend.View {
             Identity identity,
             ResponseMemory memory,
             RangeCounts counts) {
-        V3Error denied = stored.auth().checkRead(identity, KeyRange.of(request.getKey(), request.getRangeEnd()));
+        V3Error denied = check(stored, request, identity);
         return denied == null
                 ? RangeQuery.run(new Keys(tables, stored.totals()), request, memory, counts)
                 : denied.result();
@@ -100,10 +115,32 @@ final class StoreView implements MvccView, Backend.View {
 
     @Override
     public Result<TxnResponse> read(TxnRequest request, Identity identity, ResponseMemory memory) {
-        V3Command command =
-                V3Command.newBuilder().setIdentity(identity).setTxn(request).build();
-        V3Error denied = stored.auth().check(command, snapshot);
+        V3Error denied = check(request, identity);
         return denied == null ? Transaction.read(keys, request, memory, counts) : denied.result();
+    }
+
+    @Override
+    public Result<Outline<RangeResponse>> outline(RangeRequest request, Identity identity) {
+        V3Error denied = check(stored, request, identity);
+        return denied == null ? outlines.outline(keys, request) : denied.result();
+    }
+
+    @Override
+    public Result<Outline<TxnResponse>> outline(TxnRequest request, Identity identity) {
+        V3Error denied = check(request, identity);
+        return denied == null ? Transaction.outline(keys, request, outlines) : denied.result();
+    }
+
+    @Override
+    public Result<RangeChunks> chunks(RangeRequest request, Identity identity) {
+        V3Error denied = check(stored, request, identity);
+        return denied == null ? outlines.chunks(keys, request) : denied.result();
+    }
+
+    @Override
+    public MvccView metered(IntConsumer work) {
+        closed.set(true);
+        return new StoreView(new MeteredView(snapshot, work), cached, sharers, stored, counts, sortBytes);
     }
 
     @Override
@@ -146,8 +183,19 @@ final class StoreView implements MvccView, Backend.View {
 
     @Override
     public void close() {
+        outlines.close();
         if (closed.compareAndSet(false, true) && sharers.decrementAndGet() == 0) {
             snapshot.close();
         }
+    }
+
+    private static @Nullable V3Error check(StoredState stored, RangeRequest request, Identity identity) {
+        return stored.auth().checkRead(identity, KeyRange.of(request.getKey(), request.getRangeEnd()));
+    }
+
+    private @Nullable V3Error check(TxnRequest request, Identity identity) {
+        V3Command command =
+                V3Command.newBuilder().setIdentity(identity).setTxn(request).build();
+        return stored.auth().check(command, snapshot);
     }
 }

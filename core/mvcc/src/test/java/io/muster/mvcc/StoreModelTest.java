@@ -13,6 +13,7 @@ import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
@@ -131,16 +132,26 @@ class StoreModelTest {
         }
     }
 
+    private static <A extends Message> A whole(Outline<A> outline) {
+        A whole = outline.whole();
+        assertEquals(whole.getSerializedSize(), outline.size());
+        return whole;
+    }
+
     private void compareReads(MvccView view, RandomRequests requests) {
         for (int i = 0; i < 4; i++) {
             RangeRequest range = requests.range().build();
             assertEquals(model.read(range), view.range(range, ANYBODY, ResponseMemory.UNLIMITED), range::toString);
+            assertEquals(model.read(range), view.outline(range, ANYBODY).map(StoreModelTest::whole), range::toString);
         }
         TxnRequest.Builder txn = requests.txn(0);
         if (RequestCheck.isReadOnly(txn.build())) {
             assertEquals(
                     model.apply(KvRequests.command(txn).build()),
                     view.read(txn.build(), ANYBODY, ResponseMemory.UNLIMITED));
+            assertEquals(
+                    view.read(txn.build(), ANYBODY, ResponseMemory.UNLIMITED),
+                    view.outline(txn.build(), ANYBODY).map(StoreModelTest::whole));
         }
         RangeRequest.Builder watched = requests.range();
         compareEvents(

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// The calls of a port's clients. Each passes the entrance, and then goes to who serves its method.
 final class Calls {
@@ -71,7 +72,7 @@ final class Calls {
 
     boolean isUnary(String path) {
         var known = path.isEmpty() ? null : methods.get(path.substring(1));
-        return known != null && known.getMethodDescriptor().getType() == MethodType.UNARY;
+        return known != null && known.getMethodDescriptor().getType().clientSendsOneMessage();
     }
 
     boolean mayWait(String path) {
@@ -88,6 +89,15 @@ final class Calls {
         call.close(Status.fromCodeValue(refusal.code().number()).withDescription(refusal.text()), new Metadata());
     }
 
+    /// @param refusal null for success
+    static void end(ServerCall<?, ?> call, @Nullable Refusal refusal) {
+        if (refusal == null) {
+            call.close(Status.OK, new Metadata());
+        } else {
+            refuse(call, refusal);
+        }
+    }
+
     private ServerMethodDefinition<byte[], byte[]> unknown(String name) {
         MethodDescriptor<byte[], byte[]> method = MethodDescriptor.newBuilder(UNREAD, UNREAD)
                 .setType(MethodType.UNKNOWN)
@@ -99,13 +109,17 @@ final class Calls {
         }));
     }
 
-    private <Q extends MessageLite, A extends MessageLite> ServerMethodDefinition<EncodedRequest<Q>, A> definition(
-            Services.Offer<Q, A> offer) {
+    private <Q extends MessageLite, A extends MessageLite>
+            ServerMethodDefinition<EncodedRequest<Q>, MessageLite> definition(Services.Offer<Q, A> offer) {
         return switch (offer) {
+            // Not UNARY, with which gRPC fails a call whose response it has not written itself.
             case Services.Single<Q, A> single ->
                 ServerMethodDefinition.create(
-                        descriptor(single.method(), MethodType.UNARY),
-                        handler(false, (call, caller) -> new SingleCall<>(call, caller, limits, single.server())));
+                        descriptor(single.method(), MethodType.SERVER_STREAMING),
+                        handler(
+                                false,
+                                (call, caller) -> new SingleCall<>(
+                                        call, caller, connection(call).streams(), limits, single.server())));
             case Services.Streaming<Q, A> streaming ->
                 ServerMethodDefinition.create(
                         descriptor(streaming.method(), MethodType.BIDI_STREAMING),
@@ -116,11 +130,11 @@ final class Calls {
         };
     }
 
-    private <Q extends MessageLite, A extends MessageLite> MethodDescriptor<EncodedRequest<Q>, A> descriptor(
+    private <Q extends MessageLite, A extends MessageLite> MethodDescriptor<EncodedRequest<Q>, MessageLite> descriptor(
             Method<Q, A> method, MethodType type) {
         return MethodDescriptor.newBuilder(
                         new EncodedRequest.Reader<>(method.question(), limits.messageBytes()),
-                        ProtoLiteUtils.marshaller(method.answer()))
+                        ProtoLiteUtils.<MessageLite>marshaller(method.answer()))
                 .setType(type)
                 .setFullMethodName(method.name())
                 .build();
@@ -133,6 +147,9 @@ final class Calls {
 
         /// Ends the call with this status, unless it has sent one. For the connection's thread.
         void refuse(Refusal refusal);
+
+        /// Whether the client must read in time, whatever the budget has free. For the connection's thread.
+        boolean mustRead();
     }
 
     private interface Opening<Q, A> {
@@ -146,7 +163,7 @@ final class Calls {
             GrpcCaller caller = new GrpcCaller(
                     connection,
                     name -> headers.get(headerKeys.computeIfAbsent(name, Calls::headerKey)),
-                    new Allowance(limits.responseBytes(), limits.largeResponseBytes()),
+                    new Allowance(limits.responseBytes()),
                     ended);
             String method = call.getMethodDescriptor().getFullMethodName();
             return switch (entrance.enter(caller, method, stream)) {

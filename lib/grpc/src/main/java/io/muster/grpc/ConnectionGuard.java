@@ -44,7 +44,8 @@ final class ConnectionGuard implements AutoCloseable {
     }
 
     /// Counts what the socket has not accepted. HTTP/2 acknowledges frames also for a client that does not read.
-    void unsent(long bytes) {
+    void unsent(long all) {
+        long bytes = Math.max(0, all - streams.writer().pendingBytes());
         if (bytes <= unsentBytes) {
             output.shrink(unsentBytes - bytes);
         } else if (!output.grow(bytes - unsentBytes)) {

@@ -34,7 +34,6 @@ public final class GrpcPort implements AutoCloseable {
     /// @param callBytes the budget for the fixed cost of open calls
     /// @param bodyBytes the budget for requests, from their first byte until they are served
     /// @param responseBytes the budget for responses, until the socket has accepted them
-    /// @param largeResponseBytes the same for calls beyond [io.muster.common.admission.Allowance#LARGE_BYTES]
     /// @param timeout how long a client may take to complete a frame or a message, or read nothing
     /// @param onTimeout counts a client that took longer
     public record Limits(
@@ -44,7 +43,6 @@ public final class GrpcPort implements AutoCloseable {
             Budget callBytes,
             Budget bodyBytes,
             Budget responseBytes,
-            Budget largeResponseBytes,
             Duration timeout,
             Runnable onTimeout,
             ClientPolicy policy) {}

@@ -23,7 +23,9 @@ public final class Services {
     }
 
     record Single<Q extends MessageLite, A extends MessageLite>(
-            Method<Q, A> method, Audience audience, BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server)
+            Method<Q, A> method,
+            Audience audience,
+            BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server)
             implements Offer<Q, A> {}
 
     record Streaming<Q extends MessageLite, A extends MessageLite>(
@@ -40,6 +42,14 @@ public final class Services {
     /// @param server its stage must not fail
     public <Q extends MessageLite, A extends MessageLite> Services single(
             Method<Q, A> method, Audience audience, BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server) {
+        return unary(method, audience, server.andThen(reply -> reply.thenApply(Services::whole)));
+    }
+
+    /// Like [#single], for responses of any size.
+    public <Q extends MessageLite, A extends MessageLite> Services unary(
+            Method<Q, A> method,
+            Audience audience,
+            BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server) {
         offers.add(new Single<>(method, audience, server));
         return this;
     }
@@ -66,5 +76,12 @@ public final class Services {
 
     String otherwise() {
         return otherwise;
+    }
+
+    private static <A extends MessageLite> GrpcReply<Outgoing> whole(GrpcReply<A> reply) {
+        return switch (reply) {
+            case GrpcReply.Answer<A> answer -> GrpcReply.of(new Outgoing.Whole(answer.message()));
+            case GrpcReply.Refused<A> refused -> new GrpcReply.Refused<>(refused.refusal());
+        };
     }
 }

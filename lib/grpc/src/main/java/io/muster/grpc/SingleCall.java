@@ -11,25 +11,30 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// A call with one question and one answer.
-final class SingleCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<EncodedRequest<Q>>
-        implements Calls.Working {
-    private final ServerCall<?, A> call;
+final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<EncodedRequest<Q>> implements Calls.Working {
+    private final ServerCall<?, MessageLite> call;
     private final GrpcCaller caller;
-    private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server;
+    private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server;
     private final Allowance input;
     private final Allowance output;
+    private final StreamWriter writer;
+    private final int id;
+    private Outgoing.@Nullable Sliced sending;
     private @Nullable Q question;
     private boolean decided;
     private CompletableFuture<?> served = CompletableFuture.completedFuture(null);
 
     SingleCall(
-            ServerCall<?, A> call,
+            ServerCall<?, MessageLite> call,
             GrpcCaller caller,
+            StreamGuard guard,
             GrpcPort.Limits limits,
-            BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<A>>> server) {
+            BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server) {
         this.call = call;
         this.caller = caller;
         this.server = server;
+        this.writer = guard.writer();
+        this.id = guard.newestStream();
         this.input = new Allowance(limits.bodyBytes());
         this.output = caller.responseMemory();
         // the question, and the news that there is no second one
@@ -54,7 +59,7 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
             refuse(new Refusal(Code.INVALID_ARGUMENT, "the call has no message"));
             return;
         }
-        CompletionStage<GrpcReply<A>> reply = server.apply(question, caller);
+        CompletionStage<GrpcReply<Outgoing>> reply = server.apply(question, caller);
         decided = true;
         question = null;
         // Not a stage of the reply, which would keep the response on the heap while it is sent.
@@ -62,7 +67,9 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
         served = responded;
         var _ = reply.whenComplete((outcome, fault) -> {
             responded.complete(null);
-            respond(outcome, fault);
+            input.close();
+            // On the connection's thread, the headers, the message and the status share one flush.
+            writer.schedule(() -> respond(outcome, fault));
         });
     }
 
@@ -82,7 +89,15 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
         if (!decided) {
             input.close();
         }
+        if (sending != null) {
+            sending.close();
+        }
         output.close();
+    }
+
+    @Override
+    public boolean mustRead() {
+        return true;
     }
 
     @Override
@@ -95,21 +110,31 @@ final class SingleCall<Q extends MessageLite, A extends MessageLite> extends Ser
         }
     }
 
-    private void respond(GrpcReply<A> reply, @Nullable Throwable fault) {
-        input.close();
+    private void respond(GrpcReply<Outgoing> reply, @Nullable Throwable fault) {
         if (fault != null) {
             call.close(Status.INTERNAL.withDescription(fault.toString()), new Metadata());
             return;
         }
         switch (reply) {
-            case GrpcReply.Answer<A> answer
-            when output.cover(answer.message().getSerializedSize()) -> {
-                call.sendHeaders(new Metadata());
-                call.sendMessage(answer.message());
-                call.close(Status.OK, new Metadata());
-            }
-            case GrpcReply.Answer<A> _ -> Calls.refuse(call, new Refusal(Code.RESOURCE_EXHAUSTED, output.refusal()));
-            case GrpcReply.Refused<A> refused -> Calls.refuse(call, refused.refusal());
+            case GrpcReply.Answer<Outgoing>(Outgoing.Whole whole) -> send(whole.message());
+            case GrpcReply.Answer<Outgoing>(Outgoing.Sliced sliced) -> send(sliced);
+            case GrpcReply.Refused<Outgoing> refused -> Calls.refuse(call, refused.refusal());
         }
+    }
+
+    private void send(MessageLite message) {
+        if (output.cover(message.getSerializedSize())) {
+            call.sendHeaders(new Metadata());
+            call.sendMessage(message);
+            call.close(Status.OK, new Metadata());
+        } else {
+            Calls.refuse(call, new Refusal(Code.RESOURCE_EXHAUSTED, output.refusal()));
+        }
+    }
+
+    private void send(Outgoing.Sliced message) {
+        sending = message;
+        call.sendHeaders(new Metadata());
+        new SliceSender(message, writer, id, output, failure -> Calls.end(call, failure.orElse(null))).sendNext();
     }
 }

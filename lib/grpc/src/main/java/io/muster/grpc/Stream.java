@@ -23,6 +23,9 @@ public interface Stream<Q> {
         /// Sends a message. A client that hardly reads loses its call.
         void send(A message);
 
+        /// Sends a message of any size, as fast as the client reads. It never ends the call for lack of memory.
+        void sendSliced(Outgoing.Sliced message);
+
         /// Whether the call is open and the client has taken nearly all messages.
         boolean isReady();
 

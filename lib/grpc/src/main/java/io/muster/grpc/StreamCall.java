@@ -1,16 +1,10 @@
 package io.muster.grpc;
 
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
-import io.grpc.Status;
 import io.muster.common.admission.Allowance;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -18,21 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /// A call with a stream both ways.
 ///
-/// Messages are encoded at once and written in batches, one batch at a time. Each counts against the response budget
-/// until the socket has accepted its batch.
+/// It writes one batch of small messages, or one large message, at a time. Each counts against the response budget
+/// until the socket has accepted it.
 final class StreamCall<Q extends MessageLite, A extends MessageLite> extends ServerCall.Listener<EncodedRequest<Q>>
         implements Stream.Answers<A>, Calls.Working {
     // What may wait for a client of a strict port, in addition to the batch that is being sent.
     private static final long WAITING_BYTES_MAX = 1 << 20;
 
-    private static final long READY_BYTES = 64 << 10;
-
-    // The heap around a queued message.
-    private static final int OVERHEAD_BYTES = 32;
-
-    private static final int PREFIX_BYTES = 5;
-
-    private final ServerCall<?, A> call;
+    private final ServerCall<?, ?> call;
     private final GrpcPort.Limits limits;
     private final Allowance output;
     private final StreamWriter writer;
@@ -45,16 +32,16 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private boolean begun;
 
     // Guarded by this.
-    private List<byte[]> waiting = new ArrayList<>();
-    private long waitingBytes;
-    private long batchBytes;
+    private final ResponseQueue waiting;
+    private ResponseQueue.@Nullable Step writing;
     private boolean congested;
     private boolean scheduled;
     private boolean ended;
+    private boolean closed;
     private @Nullable Runnable closing;
 
     StreamCall(
-            ServerCall<?, A> call,
+            ServerCall<?, ?> call,
             GrpcCaller caller,
             StreamGuard guard,
             GrpcPort.Limits limits,
@@ -65,6 +52,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         if (!limits.policy().strict()) {
             output.leaveSpare();
         }
+        this.waiting = new ResponseQueue(output);
         this.writer = guard.writer();
         this.id = guard.newestStream();
         this.stream = server.apply(this, caller);
@@ -126,22 +114,44 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         if (ended) {
             return;
         }
-        int bytes = PREFIX_BYTES + message.getSerializedSize();
-        if (limits.policy().strict() && waitingBytes > WAITING_BYTES_MAX) {
+        if (limits.policy().strict() && waiting.bytes() > WAITING_BYTES_MAX) {
             abort("more than " + WAITING_BYTES_MAX + " bytes wait for this client; read what arrives, and call again");
-        } else if (!output.grow((long) bytes + OVERHEAD_BYTES)) {
-            abort(output.refusal());
+        } else if (waiting.add(message)) {
+            queued();
         } else {
-            waiting.add(encode(message));
-            waitingBytes += bytes;
-            congested |= !isReady();
-            scheduleWrite();
+            abort(output.refusal());
         }
     }
 
     @Override
+    public synchronized void sendSliced(Outgoing.Sliced message) {
+        if (ended) {
+            message.close();
+        } else {
+            waiting.add(message);
+            queued();
+        }
+    }
+
+    // While memory is short, a stream has one message at a time.
+    @Override
     public synchronized boolean isReady() {
-        return !ended && batchBytes + waitingMemory() < READY_BYTES;
+        long unsent = waiting.bytes()
+                + switch (writing) {
+                    case null -> 0;
+                    case ResponseQueue.Step.Batch batch -> batch.bytes();
+                    case ResponseQueue.Step.Slices _ -> ResponseQueue.READY_BYTES;
+                };
+        boolean ready = !ended
+                && (unsent == 0 || (unsent < ResponseQueue.READY_BYTES && output.hasPlentyFor(Allowance.FREE_BYTES)));
+        congested |= !ready;
+        return ready;
+    }
+
+    @Override
+    public synchronized boolean mustRead() {
+        return writing instanceof ResponseQueue.Step.Slices slices
+                && !slices.message().isInMemory();
     }
 
     @Override
@@ -155,7 +165,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             return;
         }
         ended = true;
-        closing = refusal == null ? () -> call.close(Status.OK, new Metadata()) : () -> Calls.refuse(call, refusal);
+        closing = () -> Calls.end(call, refusal);
         scheduleWrite();
     }
 
@@ -164,49 +174,61 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         refuseAfterPause(new Refusal(Code.UNAVAILABLE, reason));
     }
 
-    private static byte[] encode(MessageLite message) {
-        int size = message.getSerializedSize();
-        byte[] bytes = new byte[PREFIX_BYTES + size];
-        ByteBuffer.wrap(bytes).putInt(1, size);
-        try {
-            message.writeTo(CodedOutputStream.newInstance(bytes, PREFIX_BYTES, size));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return bytes;
+    private synchronized void queued() {
+        var _ = isReady();
+        scheduleWrite();
     }
 
+    // A status follows a batch in gRPC's own queue, but must wait for the last slice of a message.
     private synchronized void scheduleWrite() {
-        if (!scheduled && (closing != null || (batchBytes == 0 && !waiting.isEmpty()))) {
+        boolean due = writing == null
+                ? closing != null || !waiting.isEmpty()
+                : closing != null && waiting.isEmpty() && writing instanceof ResponseQueue.Step.Batch;
+        if (due && !scheduled) {
             scheduled = true;
             writer.schedule(this::write);
         }
     }
 
     private void write() {
-        List<byte[]> batch;
-        long bytes;
-        Runnable close;
+        ResponseQueue.Step step = null;
+        Runnable close = null;
         synchronized (this) {
             if (!waiting.isEmpty() && !sendHeaders()) {
                 writer.schedule(this::write);
                 return;
             }
             scheduled = false;
-            batch = waiting;
-            bytes = waitingMemory();
-            batchBytes += bytes;
-            waiting = new ArrayList<>();
-            waitingBytes = 0;
-            close = closing;
-            closing = null;
+            if (writing == null) {
+                step = waiting.poll();
+                writing = step;
+            }
+            if (waiting.isEmpty() && !(writing instanceof ResponseQueue.Step.Slices)) {
+                close = closing;
+                closed |= close != null;
+                closing = null;
+            }
         }
-        if (!batch.isEmpty()) {
-            writer.write(id, batch, () -> written(bytes));
+        switch (step) {
+            case null -> {}
+            case ResponseQueue.Step.Batch batch -> writer.write(id, batch.messages(), () -> written(batch.bytes()));
+            case ResponseQueue.Step.Slices slices ->
+                new SliceSender(slices.message(), writer, id, output, this::sliced).sendNext();
         }
         if (close != null) {
             close.run();
         }
+    }
+
+    // Nothing may follow an incomplete message, and the call must not end with success.
+    private void sliced(Optional<Refusal> failure) {
+        failure.ifPresent(refusal -> {
+            synchronized (this) {
+                dropWaiting();
+                closeWith(refusal);
+            }
+        });
+        written(0);
     }
 
     /// Whether messages may follow. gRPC's library writes the headers in a later task.
@@ -221,7 +243,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private void written(long bytes) {
         synchronized (this) {
             output.shrink(bytes);
-            batchBytes -= bytes;
+            writing = null;
             scheduleWrite();
             if (!congested || !isReady()) {
                 return;
@@ -235,10 +257,6 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
         }
     }
 
-    private synchronized long waitingMemory() {
-        return waitingBytes + (long) OVERHEAD_BYTES * waiting.size();
-    }
-
     private synchronized boolean hasEnded() {
         return ended;
     }
@@ -250,28 +268,38 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             refuseAfterPause(refusal);
         } else if (!ended || closing != null) {
             dropWaiting();
-            closing = () -> Calls.refuse(call, refusal);
-            scheduleWrite();
+            closeWith(refusal);
         }
     }
 
     private synchronized void refuseAfterPause(Refusal refusal) {
         if (!ended) {
             dropWaiting();
-            Calls.afterPause(() -> Calls.refuse(call, refusal));
+            Calls.afterPause(() -> closeWith(refusal));
         }
     }
 
     private synchronized void dropWaiting() {
         ended = true;
         closing = null;
-        output.shrink(waitingMemory());
-        waiting = List.of();
-        waitingBytes = 0;
+        waiting.clear();
+    }
+
+    private synchronized void closeWith(Refusal refusal) {
+        if (!closed) {
+            closing = () -> Calls.refuse(call, refusal);
+            scheduleWrite();
+        }
     }
 
     private void end() {
-        dropWaiting();
+        synchronized (this) {
+            dropWaiting();
+            closed = true;
+            if (writing instanceof ResponseQueue.Step.Slices slices) {
+                slices.message().close();
+            }
+        }
         output.close();
         stream.close();
     }

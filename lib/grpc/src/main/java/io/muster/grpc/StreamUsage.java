@@ -121,8 +121,8 @@ final class StreamUsage implements AutoCloseable {
         // A client that takes its events slowly opens the window only now and then.
         boolean mustRead = unary
                 || limits.policy().strict()
-                || isHalfFull(limits.responseBytes())
-                || isHalfFull(limits.largeResponseBytes());
+                || (call != null && call.mustRead())
+                || isHalfFull(limits.responseBytes());
         boolean writing = mustRead && output.hasFlowControlled(stream);
         return progress.isTooSlow(
                 new Sample(awaiting, messages.completed(), messages.scanned(), writing, sent), limits.timeout());

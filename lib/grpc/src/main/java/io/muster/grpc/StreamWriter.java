@@ -2,7 +2,9 @@ package io.muster.grpc;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,9 +13,14 @@ import java.util.concurrent.RejectedExecutionException;
 /// Writes the messages of one connection's streaming calls, many at once. gRPC's library would take a buffer, a
 /// command and a promise for each message, which costs several times as much as everything else about a watch event.
 final class StreamWriter {
+    // What the slices of all streams may have waiting for the socket or for a window.
+    private static final int SLICE_BYTES = 256 << 10;
+
     private final Http2ConnectionHandler http2;
     private final ChannelHandlerContext context;
 
+    // For the connection's thread.
+    private long pendingBytes;
     // Guarded by this.
     private List<Runnable> turns = new ArrayList<>();
 
@@ -51,11 +58,47 @@ final class StreamWriter {
         for (byte[] message : messages) {
             bytes += message.length;
         }
-        ByteBuf data = context.alloc().ioBuffer(bytes);
+        ByteBuf data = buffer(bytes);
         messages.forEach(data::writeBytes);
+        write(id, data, done);
+    }
+
+    /// Like the other `write`, for any bytes of a message.
+    void write(int id, ByteBuf data, Runnable done) {
+        int bytes = data.readableBytes();
+        pendingBytes += bytes;
         var _ = http2.encoder()
                 .writeData(context, id, data, 0, false, context.newPromise())
-                .addListener(_ -> done.run());
+                .addListener(_ -> {
+                    pendingBytes -= bytes;
+                    done.run();
+                });
+    }
+
+    ByteBuf buffer(int bytes) {
+        return context.alloc().ioBuffer(bytes);
+    }
+
+    /// Whether a stream can take more data.
+    boolean isOpen(int id) {
+        Http2Stream stream = http2.connection().stream(id);
+        return stream != null && stream.state().localSideOpen() && !stream.isResetSent();
+    }
+
+    /// How many bytes of an open stream would soon leave this process.
+    long room(int id) {
+        Http2Connection connection = http2.connection();
+        Http2RemoteFlowController windows = connection.remote().flowController();
+        int window =
+                Math.min(windows.windowSize(connection.stream(id)), windows.windowSize(connection.connectionStream()));
+        // Streams that stall must not slow down the others of their connection.
+        long share = context.channel().isWritable() ? Math.max(SLICE_BYTES - pendingBytes, SLICE_BYTES / 16) : 0;
+        return Math.min(window, share);
+    }
+
+    /// The bytes that were written here, and that their calls count until the socket has accepted them.
+    long pendingBytes() {
+        return pendingBytes;
     }
 
     private void runTurns() {

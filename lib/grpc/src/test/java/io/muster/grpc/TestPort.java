@@ -91,7 +91,6 @@ final class TestPort implements AutoCloseable {
                 new Budget("calls", budgetBytes),
                 new Budget("bodies", budgetBytes),
                 responseBytes,
-                responseBytes,
                 timeout,
                 () -> {},
                 policy);

@@ -23,7 +23,8 @@ record V3Visit(V3Port port, EndPoint endPoint, String user, String token) {
     <A extends Message> Result<A> call(String method, Message request, Class<A> response) {
         var unary = (V3Method.Unary<Message, Message>)
                 Objects.requireNonNull(port.calls().method(method), method);
-        return await(client -> port.calls().call(unary, request, client)).map(response::cast);
+        return await(client -> port.calls().call(unary, request, client))
+                .map(reply -> response.cast(reply.takeWhole()));
     }
 
     /// Reads linearizably. The query runs on a reader thread of the API.

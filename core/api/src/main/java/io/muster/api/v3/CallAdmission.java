@@ -1,6 +1,7 @@
 package io.muster.api.v3;
 
 import com.google.protobuf.Message;
+import io.muster.api.v3.call.PartReader;
 import io.muster.api.v3.call.Requires;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Client;
@@ -9,6 +10,7 @@ import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Gate;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Policy;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.grpc.v3.RangeRequest;
@@ -23,17 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The checks that every v3 call passes before its handler sees it.
 final class CallAdmission implements V3Dispatcher {
-    private static final Logger LOG = LoggerFactory.getLogger(CallAdmission.class);
 
     private static final V3Error DISABLED = new V3Error(
             V3Error.Code.UNIMPLEMENTED, "the v3 API is turned off on this member; start it with --enable-v3=true");
-    private static final V3Error FAULT =
-            new V3Error(V3Error.Code.INTERNAL, "internal error; see the log of the member");
 
     private static final String STATUS = "etcdserverpb.Maintenance/Status";
 
@@ -64,7 +61,7 @@ final class CallAdmission implements V3Dispatcher {
     }
 
     @Override
-    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+    public <Q extends Message, A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method.Unary<Q, A> method, Q request, V3Client client) {
         return admit(method, request, client)
                 .thenCompose(admitted -> admitted.then(call -> method.handler().apply(request, call)))
@@ -77,6 +74,11 @@ final class CallAdmission implements V3Dispatcher {
                 .thenCompose(admitted -> admitted.then(call ->
                         context.read(call.identity(), true, view -> query.apply(view.inspect(call.identity())))))
                 .exceptionally(fault -> report(range, fault).result());
+    }
+
+    @Override
+    public PartReader parts() {
+        return context;
     }
 
     @Override
@@ -168,7 +170,6 @@ final class CallAdmission implements V3Dispatcher {
     }
 
     private static V3Error report(V3Method<?, ?> method, Throwable fault) {
-        LOG.error("{} failed", method.name(), fault);
-        return FAULT;
+        return V3Context.report(method.name(), fault);
     }
 }

@@ -9,7 +9,8 @@ import io.muster.host.loop.Scheduler;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
 import java.time.Duration;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.List;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -20,8 +21,14 @@ final class RunningServices {
     private static final Logger LOG = LoggerFactory.getLogger(RunningServices.class);
     private static final Duration TICK = Duration.ofMillis(100);
 
-    // More than processors, because a long range must not hold up all other reads.
-    private static final int READERS = Math.max(8, 2 * Runtime.getRuntime().availableProcessors());
+    private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
+    // A row takes about half a microsecond. Short reads get more places than processors, to overlap disk waits.
+    private static final List<ReadLanes.Size> LANES = List.of(
+            new ReadLanes.Size(Math.max(8, 2 * PROCESSORS), 10_000),
+            new ReadLanes.Size(Math.max(4, PROCESSORS), 200_000),
+            new ReadLanes.Size(Math.max(2, PROCESSORS / 2), 4_000_000),
+            new ReadLanes.Size(Math.max(2, PROCESSORS / 2), Long.MAX_VALUE));
+    private static final int PAUSED_READS = 32;
 
     private final ThreadPoolExecutor readers;
     private final EventLoop ticks;
@@ -31,15 +38,15 @@ final class RunningServices {
             MemberView member, V3Settings settings, V3Policy policy, Scheduler scheduler, MeterRegistry meters) {
         // After the shutdown, a late read runs in its caller, so that its client gets a response.
         readers = new ThreadPoolExecutor(
-                READERS,
-                READERS,
+                0,
+                Integer.MAX_VALUE,
                 1,
                 TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(),
+                new SynchronousQueue<>(),
                 Thread.ofPlatform().name("v3 reader ", 1).daemon().factory(),
                 (task, _) -> task.run());
-        readers.allowCoreThreadTimeOut(true);
-        services = new MemberServices(new V3Context(member, member.v3(), settings, scheduler, readers, meters), policy);
+        ReadLanes lanes = new ReadLanes(LANES, PAUSED_READS, readers);
+        services = new MemberServices(new V3Context(member, member.v3(), settings, scheduler, lanes, meters), policy);
         ticks = scheduler.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);
         ticks.start();

@@ -66,7 +66,9 @@ public final class TestClient implements V3Client {
     @SuppressWarnings("unchecked")
     public <A extends Message> CompletableFuture<Result<A>> start(Message request, Class<A> response) {
         var method = (V3Method.Unary<Message, Message>) method(V3Method.Unary.class, request.getClass());
-        return dispatcher.call(method, request, this).thenApply(result -> result.map(response::cast));
+        return dispatcher
+                .call(method, request, this)
+                .thenApply(result -> result.map(reply -> response.cast(reply.takeWhole())));
     }
 
     /// The response of a call that must succeed.

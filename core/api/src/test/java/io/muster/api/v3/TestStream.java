@@ -2,6 +2,8 @@ package io.muster.api.v3;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.google.protobuf.Message;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.member.TestCluster;
@@ -16,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Function;
 
 /// The client's side of a streaming call.
-public final class TestStream<Q, A> implements V3Responses<A>, AutoCloseable {
+public final class TestStream<Q, A extends Message> implements V3Responses<A>, AutoCloseable {
     private final BlockingQueue<A> received = new LinkedBlockingQueue<>();
     private final CompletableFuture<Optional<V3Error>> end = new CompletableFuture<>();
     private final Runnable disconnect;
@@ -80,8 +82,8 @@ public final class TestStream<Q, A> implements V3Responses<A>, AutoCloseable {
     }
 
     @Override
-    public void send(A message) {
-        received.add(message);
+    public void send(V3Reply<A> reply) {
+        received.add(reply.takeWhole());
     }
 
     @Override

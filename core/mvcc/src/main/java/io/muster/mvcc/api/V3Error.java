@@ -2,6 +2,8 @@ package io.muster.mvcc.api;
 
 /// Why a v3 request was rejected. The constants have etcd's codes and texts, which clients compare.
 public record V3Error(Code code, String text) {
+    public static final V3Error CANCELLED = new V3Error(Code.CANCELLED, "context canceled");
+
     public static final V3Error KEY_NOT_PROVIDED = etcd(Code.INVALID_ARGUMENT, "key is not provided");
     public static final V3Error KEY_NOT_FOUND = etcd(Code.INVALID_ARGUMENT, "key not found");
     public static final V3Error VALUE_PROVIDED = etcd(Code.INVALID_ARGUMENT, "value is provided");

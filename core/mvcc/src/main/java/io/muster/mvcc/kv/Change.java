@@ -21,8 +21,10 @@ record Change(
     private static final int HAS_AFTER = 2;
 
     static Change read(Cursor cursor) {
-        ByteBuffer position = ByteBuffer.wrap(cursor.key());
-        ByteBuffer row = ByteBuffer.wrap(cursor.value());
+        return read(ByteBuffer.wrap(cursor.key()), ByteBuffer.wrap(cursor.value()));
+    }
+
+    static Change read(ByteBuffer position, ByteBuffer row) {
         long historyBytes = row.getLong();
         int flags = row.get();
         ByteString key = ByteString.copyFrom(row, row.getInt());

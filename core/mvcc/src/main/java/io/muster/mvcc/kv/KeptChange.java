@@ -1,7 +1,5 @@
 package io.muster.mvcc.kv;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedOutputStream;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.mvcc.backend.Cursor;
 import java.util.function.Consumer;
@@ -56,11 +54,6 @@ public final class KeptChange {
     /// The serialized size of [#load], without reading the value.
     public int size() {
         Version put = change.after();
-        if (put == null || put.valueBytes() == 0) {
-            return load().getSerializedSize();
-        }
-        return put.with(ByteString.EMPTY).getSerializedSize()
-                + CodedOutputStream.computeUInt32Size(KeyValue.VALUE_FIELD_NUMBER, put.valueBytes())
-                + put.valueBytes();
+        return put == null ? load().getSerializedSize() : put.encodedBytes(true);
     }
 }

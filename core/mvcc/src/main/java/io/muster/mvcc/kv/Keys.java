@@ -10,6 +10,7 @@ import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
+import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads versions, values and changes from tables in the state that `totals` describes.
@@ -56,6 +57,19 @@ public record Keys(TableReader tables, Totals totals) {
     /// The rows for [Change#read], from a position through revision `last`.
     Cursor changes(long revision, int sub, long last) {
         return tables.scan(Table.REVISIONS, RowKeys.change(revision, sub), RowKeys.change(last + 1, 0));
+    }
+
+    /// The version that a change created. It must be visible at a revision that is not compacted.
+    Version put(long revision, int sub) {
+        byte[] position = RowKeys.change(revision, sub);
+        byte[] row = tables.get(Table.REVISIONS, position);
+        Version put = row == null
+                ? null
+                : Change.read(ByteBuffer.wrap(position), ByteBuffer.wrap(row)).after();
+        if (put == null) {
+            throw DamagedStoreException.ofRows("it lacks a put of revision " + revision, null);
+        }
+        return put;
     }
 
     ByteString value(Version version) {

@@ -21,6 +21,7 @@ public final class RangeQuery {
     /// `value` is empty unless the keys are sorted by it.
     private record Hit(Version version, ByteString value) {}
 
+    private final Selection selection;
     private final Keys keys;
     private final RangeRequest request;
     private final ResponseMemory memory;
@@ -31,11 +32,12 @@ public final class RangeQuery {
     private long matches;
     private boolean exhausted;
 
-    private RangeQuery(Keys keys, RangeRequest request, ResponseMemory memory) {
-        this.keys = keys;
-        this.request = request;
+    private RangeQuery(Selection selection, ResponseMemory memory) {
+        this.selection = selection;
+        this.keys = selection.keys();
+        this.request = selection.request();
         this.memory = memory;
-        this.limit = request.getLimit() > 0 ? request.getLimit() : Long.MAX_VALUE;
+        this.limit = selection.limit();
         this.byValue = request.getSortTarget() == SortTarget.VALUE;
     }
 
@@ -44,20 +46,13 @@ public final class RangeQuery {
     /// @param counts null while the newest revision may still change
     public static Result<RangeResponse> run(
             Keys keys, RangeRequest request, ResponseMemory memory, @Nullable RangeCounts counts) {
-        long newest = keys.totals().revision();
-        long revision = request.getRevision() > 0 ? request.getRevision() : newest;
-        if (revision > newest) {
-            return V3Error.FUTURE_REVISION.result();
-        }
-        if (revision < keys.totals().compactRevision()) {
-            return V3Error.COMPACTED.result();
-        }
-        return new RangeQuery(keys, request, memory).run(revision, counts);
+        return Selection.of(keys, request).flatMap(selection -> new RangeQuery(selection, memory).run(counts));
     }
 
-    private Result<RangeResponse> run(long revision, @Nullable RangeCounts counts) {
-        KeyRange range = KeyRange.of(request.getKey(), request.getRangeEnd());
-        boolean inKeyOrder = request.getSortTarget() == SortTarget.KEY && request.getSortOrder() != SortOrder.DESCEND;
+    private Result<RangeResponse> run(@Nullable RangeCounts counts) {
+        long revision = selection.revision();
+        KeyRange range = selection.range();
+        boolean inKeyOrder = selection.inKeyOrder();
         long count;
         boolean pastPage =
                 counts != null && !range.isSingle() && revision < keys.totals().revision();
@@ -75,10 +70,8 @@ public final class RangeQuery {
             } else {
                 count = counts.count(keys, range, revision, cursor, seen);
                 counts.remember(range, revision, count);
-                if (inKeyOrder && !isFiltered() && !hits.isEmpty()) {
-                    // Clients start the next page right after the last key.
-                    ByteString next = hits.getLast().version().key().concat(ByteString.copyFrom(new byte[1]));
-                    counts.remember(new KeyRange(next, range.end()), revision, count - hits.size());
+                if (inKeyOrder && !selection.isFiltered() && !hits.isEmpty()) {
+                    counts.remember(selection.after(hits.getLast().version().key()), revision, count - hits.size());
                 }
             }
         }
@@ -97,8 +90,7 @@ public final class RangeQuery {
     }
 
     private @Nullable V3Error takeSorted(KeyCursor cursor) {
-        // Without an order or a filter, etcd sorts only the first `limit + 1` keys.
-        boolean sortsAll = request.getSortOrder() != SortOrder.NONE || isFiltered();
+        boolean sortsAll = selection.sortsAll();
         Comparator<Hit> order = order();
         var best = new PriorityQueue<>(order.reversed());
         long held = 0;
@@ -151,25 +143,13 @@ public final class RangeQuery {
         while (cursor.next()) {
             seen++;
             Version version = cursor.version();
-            if (within(version.mod(), request.getMinModRevision(), request.getMaxModRevision())
-                    && within(version.create(), request.getMinCreateRevision(), request.getMaxCreateRevision())) {
+            if (selection.matches(version)) {
                 matches++;
                 return version;
             }
         }
         exhausted = true;
         return null;
-    }
-
-    private static boolean within(long revision, long min, long max) {
-        return revision >= min && (max == 0 || revision <= max);
-    }
-
-    private boolean isFiltered() {
-        return request.getMinModRevision() != 0
-                || request.getMaxModRevision() != 0
-                || request.getMinCreateRevision() != 0
-                || request.getMaxCreateRevision() != 0;
     }
 
     /// Ties are in key order, in both directions.

@@ -31,6 +31,29 @@ public final class RequestCheck {
                 : null;
     }
 
+    /// The checks of `RangeStream`.
+    public static @Nullable V3Error checkStream(RangeRequest request) {
+        V3Error invalid = check(request);
+        if (invalid != null) {
+            return invalid;
+        }
+        // With the order NONE and another target, etcd sorts each chunk by itself and skips keys.
+        if (request.getSortOrder() == RangeRequest.SortOrder.DESCEND
+                || request.getSortTarget() != RangeRequest.SortTarget.KEY) {
+            return new V3Error(V3Error.Code.UNIMPLEMENTED, "RangeStream does not support custom sort orders");
+        }
+        return isFiltered(request)
+                ? new V3Error(V3Error.Code.UNIMPLEMENTED, "RangeStream does not support revision filters")
+                : null;
+    }
+
+    static boolean isFiltered(RangeRequest request) {
+        return request.getMinModRevision() != 0
+                || request.getMaxModRevision() != 0
+                || request.getMinCreateRevision() != 0
+                || request.getMaxCreateRevision() != 0;
+    }
+
     public static @Nullable V3Error check(PutRequest request) {
         if (request.getKey().isEmpty()) {
             return V3Error.KEY_NOT_PROVIDED;

@@ -9,6 +9,7 @@ import io.muster.grpc.v3.ResponseOp;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -49,12 +50,53 @@ public final class Transaction {
         return new Transaction(writer.keys(), writer, null, memory).run(request);
     }
 
-    private Result<TxnResponse> run(TxnRequest request) {
+    /// Like [#read], but the keys of its ranges are read while the response is sent.
+    public static Result<Outline<TxnResponse>> outline(Keys keys, TxnRequest request, RangeOutlines ranges) {
+        var transaction = new Transaction(keys, null, null, ResponseMemory.UNLIMITED);
+        V3Error error = transaction.prepare(request);
+        return error != null
+                ? error.result()
+                : transaction
+                        .outline(request, ranges)
+                        .map(outline -> outline.withHead(outline.head().toBuilder()
+                                .setHeader(keys.header())
+                                .build()));
+    }
+
+    private @Nullable V3Error prepare(TxnRequest request) {
         choose(request);
         V3Error error = checkPuts();
-        if (error == null) {
-            error = checkRanges();
+        return error == null ? checkRanges() : error;
+    }
+
+    private Result<Outline<TxnResponse>> outline(TxnRequest request, RangeOutlines ranges) {
+        boolean succeeded = outcomes.remove();
+        List<Outline<ResponseOp>> responses = new ArrayList<>();
+        for (RequestOp op : succeeded ? request.getSuccessList() : request.getFailureList()) {
+            Result<? extends Outline<?>> result =
+                    switch (op.getRequestCase()) {
+                        case REQUEST_RANGE -> ranges.outline(before, op.getRequestRange());
+                        case REQUEST_TXN -> outline(op.getRequestTxn(), ranges);
+                        case REQUEST_PUT, REQUEST_DELETE_RANGE -> NOT_READ_ONLY.result();
+                        case REQUEST_NOT_SET -> V3Error.KEY_NOT_FOUND.result();
+                    };
+            int field =
+                    op.hasRequestTxn() ? ResponseOp.RESPONSE_TXN_FIELD_NUMBER : ResponseOp.RESPONSE_RANGE_FIELD_NUMBER;
+            if (result.map(child ->
+                            responses.add(new Outline.Nested<>(ResponseOp.getDefaultInstance(), field, List.of(child))))
+                    instanceof Result.Failed<?> failed) {
+                return failed.error().result();
+            }
         }
+        TxnResponse head = TxnResponse.newBuilder()
+                .setHeader(ResponseHeader.getDefaultInstance())
+                .setSucceeded(succeeded)
+                .build();
+        return Result.of(new Outline.Nested<>(head, TxnResponse.RESPONSES_FIELD_NUMBER, responses));
+    }
+
+    private Result<TxnResponse> run(TxnRequest request) {
+        V3Error error = prepare(request);
         if (error != null) {
             return error.result();
         }

@@ -2,6 +2,7 @@ package io.muster.mvcc.kv;
 
 import com.google.protobuf.ByteString;
 import io.muster.grpc.v3.KeyValue;
+import io.muster.mvcc.api.Outline;
 import java.nio.ByteBuffer;
 
 /// One version of a key, without its value.
@@ -47,6 +48,14 @@ record Version(ByteString key, long create, long mod, int sub, long number, long
 
     static long heapBytes(ByteString key) {
         return (long) HEAP_OVERHEAD + key.size();
+    }
+
+    /// The serialized size of its `KeyValue`.
+    int encodedBytes(boolean withValue) {
+        int bytes = with(ByteString.EMPTY).getSerializedSize();
+        return withValue && valueBytes > 0
+                ? bytes + (int) Outline.elementBytes(KeyValue.VALUE_FIELD_NUMBER, valueBytes)
+                : bytes;
     }
 
     KeyValue with(ByteString value) {

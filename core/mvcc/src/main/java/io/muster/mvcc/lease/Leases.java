@@ -89,7 +89,7 @@ public final class Leases {
         return chunk.isEmpty();
     }
 
-    private static List<ByteString> keys(TableReader tables, long id, ByteString from) {
+    static List<ByteString> keys(TableReader tables, long id, ByteString from) {
         int prefix = row(KEYS, id).length;
         List<ByteString> keys = new ArrayList<>();
         // IDs are ordered as unsigned numbers, so -1 is the last.

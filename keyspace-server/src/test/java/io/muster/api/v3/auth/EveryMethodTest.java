@@ -21,6 +21,7 @@ import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Policy;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.AuthDisableRequest;
@@ -251,7 +252,8 @@ class EveryMethodTest {
 
     @SuppressWarnings("unchecked")
     private static <Q extends Message, A extends Message> Result<A> handle(V3Method.Unary<Q, A> method, V3Call call) {
-        return TestCluster.await(method.handler().apply((Q) sample(method.request()), call));
+        return TestCluster.await(method.handler().apply((Q) sample(method.request()), call))
+                .map(V3Reply::takeWhole);
     }
 
     private void enableV2() {

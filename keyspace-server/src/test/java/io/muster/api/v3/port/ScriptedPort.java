@@ -6,6 +6,7 @@ import io.muster.api.v3.call.Requires;
 import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.grpc.v3.LeaderRequest;
@@ -48,9 +49,9 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
     private final LocalServer server;
 
     /// A unary call that waits for the test.
-    public record Call(Message request, V3Client client, CompletableFuture<Result<Message>> result) {
+    public record Call(Message request, V3Client client, CompletableFuture<Result<V3Reply<?>>> result) {
         public void respond(Message response) {
-            result.complete(Result.of(response));
+            result.complete(Result.of(V3Reply.of(response)));
         }
     }
 
@@ -141,11 +142,11 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
 
     @Override
     @SuppressWarnings("unchecked") // the test responds with the method's type
-    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+    public <Q extends Message, A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method.Unary<Q, A> method, Q request, V3Client client) {
         Call call = new Call(request, client, new CompletableFuture<>());
         calls.add(call);
-        return call.result().thenApply(result -> (Result<A>) result);
+        return call.result().thenApply(result -> result.map(reply -> (V3Reply<A>) reply));
     }
 
     @Override
@@ -175,7 +176,7 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
     }
 
     private static V3Method<?, ?> unary(String name, Message request, Message response) {
-        return new V3Method.Unary<>("etcdserverpb.KV/" + name, request, response, Requires.NOTHING, (_, _) -> {
+        return V3Method.unary("etcdserverpb.KV/" + name, request, response, Requires.NOTHING, (_, _) -> {
             throw new AssertionError("the transport must call the dispatcher");
         });
     }

@@ -44,7 +44,6 @@ import io.muster.http.tls.ServerTls;
 import io.muster.http.tls.TlsRules;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.member.v3.V3Settings;
-import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import io.muster.testing.Eventually;
 import java.lang.ref.WeakReference;
@@ -54,7 +53,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -231,46 +229,7 @@ class V3PortTest {
             System.gc();
             return response.refersTo(null);
         });
-        assertTrue(port.used("large-response-bytes") > 0);
-    }
-
-    @Test
-    void largeResponsesHaveTheirOwnBudget() throws Exception {
-        KVGrpc.KVFutureStub kv = kv(channel(port));
-        Future<RangeResponse> list = kv.range(RANGE);
-        port.nextCall().respond(range(12));
-        assertEquals(range(12), get(list));
-        port.awaitEmptyBudgets();
-
-        Future<RangeResponse> huge = kv.range(RANGE);
-        Call hog = port.nextCall();
-        assertNull(hog.client().memory().grow(Runtime.getRuntime().maxMemory() / 4));
-        Future<RangeResponse> ordinary = kv.range(RANGE);
-        port.nextCall().respond(range(1));
-        assertEquals(range(1), get(ordinary));
-        Future<RangeResponse> large = kv.range(RANGE);
-        port.nextCall().respond(range(3));
-        assertTrue(failure(large).startsWith("RESOURCE_EXHAUSTED the request was executed"), failure(large));
-
-        hog.result()
-                .complete(Objects.requireNonNull(hog.client().memory().grow(1 << 20))
-                        .result());
-        assertTrue(failure(huge).matches("RESOURCE_EXHAUSTED .*request fewer keys.*"), failure(huge));
-    }
-
-    @Test
-    void streamsLeaveResponseMemoryToUnaryCalls() throws Exception {
-        ManagedChannel channel = channel(port);
-        var _ = watch(channel);
-        ResponseMemory stream = port.nextStream().client().memory();
-        assertNull(stream.grow(Runtime.getRuntime().maxMemory() / 8));
-        for (int step = 0; step < 1 << 20 && stream.grow(1 << 20) == null; step++) {
-            // until the stream has all that it can get
-        }
-
-        Future<RangeResponse> large = kv(channel).range(RANGE);
-        port.nextCall().respond(range(3));
-        assertEquals(range(3), get(large));
+        assertTrue(port.used("response-bytes") > 0);
     }
 
     @Test

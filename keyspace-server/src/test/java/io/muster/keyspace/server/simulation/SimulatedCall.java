@@ -2,6 +2,7 @@ package io.muster.keyspace.server.simulation;
 
 import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Client;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.mvcc.api.ResponseMemory;
@@ -51,7 +52,8 @@ final class SimulatedCall implements V3Client, V3Responses<Message> {
     }
 
     @Override
-    public void send(Message message) {
+    public void send(V3Reply<Message> reply) {
+        Message message = reply.takeWhole();
         if (!isEnded()) {
             responses.accept(Result.of(message));
         }
@@ -107,7 +109,8 @@ final class SimulatedCall implements V3Client, V3Responses<Message> {
 
     @Override
     public ResponseMemory memory() {
-        return ResponseMemory.UNLIMITED;
+        // Larger responses take the path of streamed ones.
+        return bytes -> bytes > 200 ? ResponseMemory.FULL : null;
     }
 
     @Override

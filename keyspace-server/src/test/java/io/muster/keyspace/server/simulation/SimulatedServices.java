@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.api.v3.MemberServices;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import io.muster.member.Member;
@@ -53,7 +54,9 @@ final class SimulatedServices {
     @SuppressWarnings("unchecked") // the method was chosen by the type of the request
     private <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
             V3Method.Unary<Q, A> method, Message request) {
-        return services.dispatcher().call(method, (Q) request, new SimulatedCall(_ -> {}));
+        return services.dispatcher()
+                .call(method, (Q) request, new SimulatedCall(_ -> {}))
+                .thenApply(result -> result.map(V3Reply::takeWhole));
     }
 
     /// Opens a stream for requests of the same type as this one.

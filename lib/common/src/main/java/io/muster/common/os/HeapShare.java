@@ -22,7 +22,10 @@ public enum HeapShare {
 
     GRPC_CONNECTIONS(4),
     V3_CALLS(5),
-    V3_LARGE_RESPONSES(4),
+    /// The loaded parts of responses that are read while they are sent.
+    V3_RESPONSE_PARTS(8),
+    /// The order of large ranges that are not in key order.
+    V3_SORTS(16),
     V3_WATCHES(4),
     /// The watch responses that wait for their clients.
     V3_WATCH_RESPONSES(32, 0, 64 << 20),

@@ -331,11 +331,10 @@ public final class V3AuthService implements V3Service {
             BiFunction<Q, V3Call, CompletableFuture<Result<A>>> handler) {
         String name = request.getDescriptorForType().getName().replaceAll("^Auth(?=User|Role)|Request$", "");
         var header = response.getDescriptorForType().findFieldByName("header");
-        return new V3Method.Unary<>(
-                "etcdserverpb.Auth/" + name, request, response, requires, (given, call) -> handler.apply(given, call)
-                        .thenApply(result -> result.map(bare -> bare.toBuilder()
-                                .setField(header, context.header())
-                                .build())));
+        return V3Method.unary("etcdserverpb.Auth/" + name, request, response, requires, (given, call) -> handler.apply(
+                        given, call)
+                .thenApply(result -> result.map(bare ->
+                        bare.toBuilder().setField(header, context.header()).build())));
     }
 
     private static TokenIssuer tokens(V3Context context, TokenIssuer simple) {

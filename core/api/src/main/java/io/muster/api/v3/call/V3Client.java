@@ -28,7 +28,8 @@ public interface V3Client {
     /// The client's IP address, without a port.
     String address();
 
-    /// The memory for a unary response. It is released when the call ends.
+    /// The memory for building a unary response at once. It is released when the call ends, or once it has returned
+    /// [ResponseMemory#FULL].
     ResponseMemory memory();
 
     /// Completes when the call has ended for any reason, such as a disconnect or a deadline.

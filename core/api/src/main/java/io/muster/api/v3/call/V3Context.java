@@ -20,22 +20,21 @@ import io.muster.mvcc.auth.AuthState;
 import io.muster.mvcc.backend.BackendClosedException;
 import io.muster.mvcc.backend.DamagedStoreException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// What every service needs.
 ///
 /// @param scheduler the only source of time and randomness, so that services can be simulated
 /// @param readers runs tasks that may wait for the disk
 public record V3Context(
-        MemberView member,
-        V3Log log,
-        V3Settings settings,
-        Scheduler scheduler,
-        Executor readers,
-        MeterRegistry meters) {
+        MemberView member, V3Log log, V3Settings settings, Scheduler scheduler, Readers readers, MeterRegistry meters)
+        implements PartReader {
+    private static final Logger LOG = LoggerFactory.getLogger(V3Context.class);
+
     /// The identity of the member's own commands.
     public static final Identity MEMBER = Identity.newBuilder().setRoot(true).build();
 
@@ -47,6 +46,12 @@ public record V3Context(
     /// The error of a read whose store was closed under it.
     public static final V3Error STORE_CLOSED =
             new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
+
+    /// Logs a fault of this program, and returns the error for the client.
+    public static V3Error report(String what, Throwable fault) {
+        LOG.error("{} failed", what, fault);
+        return new V3Error(V3Error.Code.INTERNAL, "internal error; see the log of the member");
+    }
 
     public ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder()
@@ -105,37 +110,60 @@ public record V3Context(
         return log.propose(built).thenApply(result -> result.map(response::cast));
     }
 
-    /// Reads the store on a thread that may wait for the disk.
+    /// The store's present state, for queries of [#readers]. See [V3Log#view].
+    public MvccView view() {
+        return log.view().metered(readers::worked);
+    }
+
+    /// Reads the store on a thread that may wait for the disk. A long query may be abandoned and run again.
     ///
     /// @param identity is checked again, because the member may have learned of a change while the read waited
     public <A> CompletableFuture<Result<A>> read(
             Identity identity, boolean linearizable, Function<MvccView, Result<A>> query) {
-        return read(identity, linearizable, () -> null, query);
+        return readShared(identity, linearizable, () -> null, shared -> query.apply(shared.view()));
     }
 
-    /// Like [#read(Identity, boolean, Function)], but needs no other thread if the result is cached.
+    /// Like [#read], for a result that may keep reading from the view.
+    public <A> CompletableFuture<Result<A>> readShared(
+            Identity identity, boolean linearizable, Function<SharedView, Result<A>> query) {
+        return readShared(identity, linearizable, () -> null, query);
+    }
+
+    /// Like [#readShared(Identity, boolean, Function)], but needs no other thread if the result is cached.
     ///
     /// @param cached must not wait; returns null if the result is not cached
-    public <A> CompletableFuture<Result<A>> read(
+    public <A> CompletableFuture<Result<A>> readShared(
             Identity identity,
             boolean linearizable,
             Supplier<@Nullable Result<A>> cached,
-            Function<MvccView, Result<A>> query) {
+            Function<SharedView, Result<A>> query) {
         return (linearizable ? log.linearize() : log.caughtUp())
                 .thenCompose(ready -> ready.then(_ -> {
                     Result<A> known = cached.get();
                     if (known == null) {
-                        return CompletableFuture.supplyAsync(() -> readView(identity, query), readers);
+                        return readers.query(() -> guarded(() -> readView(identity, query)));
                     }
                     V3Error denied = check(identity, Requires.USER);
                     return CompletableFuture.completedFuture(denied == null ? known : denied.<A>result());
                 }));
     }
 
-    private <A> Result<A> readView(Identity identity, Function<MvccView, Result<A>> query) {
-        try (MvccView view = log.view()) {
+    @Override
+    public <T> CompletableFuture<Result<T>> readPart(Supplier<Result<T>> read) {
+        return readers.step(() -> guarded(read)).exceptionally(fault -> report("reading a part of a response", fault)
+                .result());
+    }
+
+    private <A> Result<A> readView(Identity identity, Function<SharedView, Result<A>> query) {
+        try (SharedView shared = new SharedView(view(), readers)) {
             V3Error denied = check(identity, Requires.USER);
-            return denied == null ? query.apply(view) : denied.result();
+            return denied == null ? query.apply(shared) : denied.result();
+        }
+    }
+
+    private <A> Result<A> guarded(Supplier<Result<A>> read) {
+        try {
+            return read.get();
         } catch (DamagedStoreException e) {
             log.damaged(e);
             return DAMAGED.result();

@@ -17,13 +17,28 @@ public sealed interface V3Method<Q extends Message, A extends Message> {
 
     Requires requires();
 
+    /// A [Unary] whose response is always small.
+    static <Q extends Message, A extends Message> Unary<Q, A> unary(
+            String name,
+            Q request,
+            A response,
+            Requires requires,
+            BiFunction<Q, V3Call, CompletableFuture<Result<A>>> handler) {
+        return new Unary<>(
+                name,
+                request,
+                response,
+                requires,
+                handler.andThen(outcome -> outcome.thenApply(result -> result.map(V3Reply::of))));
+    }
+
     /// One request and one response.
     record Unary<Q extends Message, A extends Message>(
             String name,
             Q request,
             A response,
             Requires requires,
-            BiFunction<Q, V3Call, CompletableFuture<Result<A>>> handler)
+            BiFunction<Q, V3Call, CompletableFuture<Result<V3Reply<A>>>> handler)
             implements V3Method<Q, A> {}
 
     /// Any number of messages in both directions.

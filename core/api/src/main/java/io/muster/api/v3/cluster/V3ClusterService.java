@@ -43,33 +43,33 @@ public final class V3ClusterService implements V3Service {
     @Override
     public List<V3Method<?, ?>> methods() {
         return List.of(
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "MemberList",
                         MemberListRequest.getDefaultInstance(),
                         MemberListResponse.getDefaultInstance(),
                         Requires.USER,
                         (request, _) -> list(request)),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "MemberAdd",
                         MemberAddRequest.getDefaultInstance(),
                         MemberAddResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (request, call) -> checked(request.getPeerURLsList())
                                 .then(urls -> add(urls, request.getIsLearner(), call))),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "MemberUpdate",
                         MemberUpdateRequest.getDefaultInstance(),
                         MemberUpdateResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (request, call) ->
                                 checked(request.getPeerURLsList()).then(urls -> update(request.getID(), urls, call))),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "MemberRemove",
                         MemberRemoveRequest.getDefaultInstance(),
                         MemberRemoveResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (request, call) -> remove(request.getID(), call)),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "MemberPromote",
                         MemberPromoteRequest.getDefaultInstance(),
                         MemberPromoteResponse.getDefaultInstance(),

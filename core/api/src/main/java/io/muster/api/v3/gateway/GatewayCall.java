@@ -2,6 +2,7 @@ package io.muster.api.v3.gateway;
 
 import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.PortCalls;
 import io.muster.api.v3.port.RemoteClient;
 import io.muster.api.v3.port.V3Port;
@@ -32,8 +33,6 @@ final class GatewayCall {
 
     // The thread, the parser and the free bytes of the responses.
     static final int CALL_BYTES = 12 << 10;
-
-    static final V3Error CANCELLED = new V3Error(V3Error.Code.CANCELLED, "context canceled");
 
     private final V3Port port;
     private final Exchange exchange;
@@ -114,15 +113,17 @@ final class GatewayCall {
     private <Q extends Message, A extends Message> void call(
             PortCalls calls, V3Method.Unary<Q, A> method, JsonRequests input, JsonResponses output) throws IOException {
         Result<Q> parsed = input.next(method.request());
-        CompletableFuture<Result<A>> result = (parsed == null ? Result.of(method.request()) : parsed)
+        CompletableFuture<Result<V3Reply<A>>> result = (parsed == null ? Result.of(method.request()) : parsed)
                 .then(request -> calls.call(method, request, client));
         // Waits even after a disconnect, so that the body counts against its budget until the API has dropped it.
         switch (result.join()) {
-            case Result.Ok<A> ok -> {
+            case Result.Ok<V3Reply<A>> ok -> {
                 departure.cancel();
-                output.respond(ok.value());
+                try (ResponseText text = new ResponseText(ok.value(), calls, memory)) {
+                    output.respond(text);
+                }
             }
-            case Result.Failed<A> failed -> respond(output, failed.error());
+            case Result.Failed<V3Reply<A>> failed -> respond(output, failed.error());
         }
     }
 
@@ -139,8 +140,8 @@ final class GatewayCall {
                 return;
             }
         }
-        GatewayStream<A> stream = new GatewayStream<>(memory);
-        var _ = ended.thenRun(() -> stream.fail(CANCELLED));
+        GatewayStream<A> stream = new GatewayStream<>(calls, memory);
+        var _ = ended.thenRun(() -> stream.fail(V3Error.CANCELLED));
         Supplier<Optional<Q>> requests = () -> {
             if (!first.isEmpty() || !bidirectional) {
                 return Optional.ofNullable(first.poll());

@@ -1,10 +1,12 @@
 package io.muster.api.v3.gateway;
 
 import com.google.protobuf.Message;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
+import io.muster.api.v3.port.PortCalls;
 import io.muster.common.admission.Allowance;
-import io.muster.grpc.MessageSize;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.V3Error;
 import java.io.IOException;
 import java.util.Optional;
@@ -22,16 +24,19 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
     // The objects around a queued message.
     private static final int OVERHEAD_BYTES = 384;
 
+    private final PortCalls calls;
     private final Allowance memory;
     private final BlockingQueue<Step> steps = new LinkedBlockingQueue<>();
     private volatile @Nullable Runnable whenReady;
 
     // Guarded by this.
     private long unsentBytes;
+    private boolean congested;
     private boolean ended;
 
     private sealed interface Step {
-        record Send(Message message, long bytes) implements Step {}
+        /// @param held what it takes of the allowance
+        record Send(V3Reply<?> reply, long held) implements Step {}
 
         record NextRequest() implements Step {}
 
@@ -42,10 +47,11 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
 
     /// Sends a response, and blocks until the client has taken it.
     interface Output {
-        void send(Message message) throws IOException;
+        void send(ResponseText text, long length) throws IOException;
     }
 
-    GatewayStream(Allowance memory) {
+    GatewayStream(PortCalls calls, Allowance memory) {
+        this.calls = calls;
         this.memory = memory;
         memory.leaveSpare();
         steps.add(new Step.NextRequest());
@@ -57,11 +63,34 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
     /// @return the error that has ended the call; null for none
     <Q> @Nullable V3Error run(V3Requests<Q> requests, Supplier<CompletableFuture<Optional<Q>>> input, Output output)
             throws IOException, InterruptedException {
+        try {
+            return serve(requests, input, output);
+        } finally {
+            end(null);
+            for (Step step : steps) {
+                if (step instanceof Step.Send unsent) {
+                    unsent.reply().release().run();
+                }
+            }
+        }
+    }
+
+    private <Q> @Nullable V3Error serve(
+            V3Requests<Q> requests, Supplier<CompletableFuture<Optional<Q>>> input, Output output)
+            throws IOException, InterruptedException {
         while (true) {
             switch (steps.take()) {
                 case Step.Send send -> {
-                    output.send(send.message());
-                    sent(send.bytes());
+                    try (ResponseText text = new ResponseText(send.reply(), calls, memory)) {
+                        long length;
+                        try {
+                            length = text.length();
+                        } catch (ResponseText.Unreadable e) {
+                            return e.error;
+                        }
+                        output.send(text, length);
+                    }
+                    sent(send);
                 }
                 case Step.NextRequest _ -> {
                     var _ = input.get().thenAccept(request -> steps.add(new Step.Pass(() -> pass(request, requests))));
@@ -75,22 +104,27 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
     }
 
     @Override
-    public synchronized void send(A message) {
-        if (ended) {
+    public synchronized void send(V3Reply<A> reply) {
+        Outline<A> outline = reply.outline();
+        // A whole message is kept together with its text.
+        long held = outline instanceof Outline.Whole<A> ? OVERHEAD_BYTES + 3 * outline.size() : outline.heapBytes();
+        if (ended || !memory.grow(held)) {
+            reply.release().run();
+            fail(new V3Error(V3Error.Code.UNAVAILABLE, memory.refusal()));
             return;
         }
-        long bytes = MessageSize.heapBytes(message) + OVERHEAD_BYTES;
-        if (memory.grow(bytes)) {
-            unsentBytes += bytes;
-            steps.add(new Step.Send(message, bytes));
-        } else {
-            fail(new V3Error(V3Error.Code.UNAVAILABLE, memory.refusal()));
-        }
+        unsentBytes += OVERHEAD_BYTES + outline.size();
+        steps.add(new Step.Send(reply, held));
+        var _ = isReady();
     }
 
+    // While memory is short, a stream has one message at a time.
     @Override
     public synchronized boolean isReady() {
-        return !ended && unsentBytes < READY_BYTES;
+        boolean ready = !ended
+                && (unsentBytes == 0 || (unsentBytes < READY_BYTES && memory.hasPlentyFor(Allowance.FREE_BYTES)));
+        congested |= !ready;
+        return ready;
     }
 
     @Override
@@ -129,14 +163,14 @@ final class GatewayStream<A extends Message> implements V3Responses<A> {
         }
     }
 
-    private void sent(long bytes) {
+    private void sent(Step.Send send) {
         synchronized (this) {
-            boolean wasReady = isReady();
-            memory.shrink(bytes);
-            unsentBytes -= bytes;
-            if (wasReady || !isReady()) {
+            memory.shrink(send.held());
+            unsentBytes -= OVERHEAD_BYTES + send.reply().outline().size();
+            if (!congested || !isReady()) {
                 return;
             }
+            congested = false;
         }
         Runnable task = whenReady;
         if (task != null) {

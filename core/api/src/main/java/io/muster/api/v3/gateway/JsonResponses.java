@@ -2,16 +2,10 @@ package io.muster.api.v3.gateway;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.Message;
-import com.google.protobuf.util.JsonFormat;
 import io.muster.http.server.Routes;
 import io.muster.http.server.WebSocket;
 import io.muster.mvcc.api.V3Error;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
 import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
@@ -23,8 +17,7 @@ import org.eclipse.jetty.util.Blocker;
 import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the response of one call, and blocks until the client has taken each part. The JSON of a large message is
-/// never in memory as a whole.
+/// Writes the response of one call, and blocks until the client has taken each part.
 ///
 /// Each message of a stream is exactly one chunk, complete with its CRLF: clients parse chunk by chunk. Jetty ends a
 /// chunk only when the next one begins, so the chunks bypass it.
@@ -32,13 +25,9 @@ final class JsonResponses {
     /// What precedes each message of a stream.
     static final String RESULT = "{\"result\":";
 
-    private static final JsonFormat.Printer PRINTER =
-            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-
-    // A message up to this size is printed once. A larger one is printed twice, first only to learn its length.
-    private static final int SMALL_BYTES = 16 << 10;
-    private static final int PIECE_BYTES = 32 << 10;
-    private static final byte[] CRLF = {'\r', '\n'};
+    private static final String RESULT_END = "}\n";
+    private static final String CRLF = "\r\n";
+    private static final int ONE_WRITE_BYTES = 1 << 10;
 
     private final Response response;
     private final EndPoint endPoint;
@@ -53,17 +42,23 @@ final class JsonResponses {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
     }
 
-    /// Sends the whole response to a unary call.
-    void respond(Message message) throws IOException {
-        if (message.getSerializedSize() <= SMALL_BYTES) {
-            Content.Sink.write(response, true, UTF_8.encode(PRINTER.print(message)));
-            return;
+    /// Sends the whole response to a unary call. One that is read while it is sent has no `Content-Length`.
+    ///
+    /// @throws IOException also if it has begun and cannot be completed, so that it does not look complete
+    void respond(ResponseText text) throws IOException {
+        try {
+            long length = Long.MAX_VALUE;
+            if (text.isInMemory()) {
+                length = text.length();
+                response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
+            }
+            text.writeTo((slice, _, last) -> Content.Sink.write(response, last, slice), length);
+        } catch (ResponseText.Unreadable e) {
+            if (response.isCommitted()) {
+                throw e;
+            }
+            respond(e.error);
         }
-        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length("", message, ""));
-        OutputStream out = new BufferedOutputStream(Content.Sink.asOutputStream(response), PIECE_BYTES);
-        print("", message, "", out);
-        // Closed only on success, because an incomplete response must not look complete.
-        out.close();
     }
 
     /// Sends an error as the whole response.
@@ -73,23 +68,15 @@ final class JsonResponses {
     }
 
     /// Sends one message of a stream.
-    void stream(Message message) throws IOException {
-        String before = RESULT;
-        String after = "}\n";
-        if (message.getSerializedSize() <= SMALL_BYTES) {
-            sendChunk(before + PRINTER.print(message) + after);
-            return;
-        }
+    ///
+    /// @param length of the text
+    void stream(ResponseText text, long length) throws IOException {
         begin();
-        OutputStream out = new BufferedOutputStream(new Socket(), PIECE_BYTES);
-        if (chunked) {
-            out.write(chunkHead(length(before, message, after)));
-        }
-        print(before, message, after, out);
-        if (chunked) {
-            out.write(CRLF);
-        }
-        out.flush();
+        String before = chunkHead(RESULT.length() + length + RESULT_END.length()) + RESULT;
+        String after = RESULT_END + chunkEnd();
+        text.writeTo(
+                (slice, first, last) -> send(UTF_8.encode(first ? before : ""), slice, UTF_8.encode(last ? after : "")),
+                length);
     }
 
     /// Ends a stream. An error sets the status if no message was sent.
@@ -98,30 +85,29 @@ final class JsonResponses {
             if (!begun) {
                 response.setStatus(GatewayErrors.status(error));
             }
-            sendChunk(GatewayErrors.ofStream(error));
+            begin();
+            ByteBuffer text = UTF_8.encode(GatewayErrors.ofStream(error));
+            send(UTF_8.encode(chunkHead(text.remaining())), text, UTF_8.encode(chunkEnd()));
         }
         Content.Sink.write(response, true, BufferUtil.EMPTY_BUFFER);
     }
 
     /// Sends one message on a WebSocket.
-    static void send(WebSocket socket, String before, Message message, String after) throws IOException {
-        if (message.getSerializedSize() <= SMALL_BYTES) {
-            socket.send((before + PRINTER.print(message) + after).getBytes(UTF_8));
-        } else {
-            socket.send(
-                    length(before, message, after),
-                    out -> print(before, message, after, new BufferedOutputStream(out, PIECE_BYTES)));
+    ///
+    /// @param length of the text
+    static void send(WebSocket socket, String before, ResponseText text, long length, String after) throws IOException {
+        long total = before.length() + length + after.length();
+        if (length <= ONE_WRITE_BYTES) {
+            ByteBuffer message = ByteBuffer.allocate((int) total).put(before.getBytes(UTF_8));
+            text.writeTo((slice, _, _) -> message.put(slice), length);
+            socket.send(message.put(after.getBytes(UTF_8)).array());
+            return;
         }
-    }
-
-    private void sendChunk(String text) throws IOException {
-        begin();
-        ByteBuffer bytes = ByteBuffer.wrap(text.getBytes(UTF_8));
-        if (chunked) {
-            send(ByteBuffer.wrap(chunkHead(bytes.remaining())), bytes, ByteBuffer.wrap(CRLF));
-        } else {
-            send(bytes);
-        }
+        socket.send(total, out -> {
+            out.write(before.getBytes(UTF_8));
+            text.writeTo((slice, _, _) -> out.write(slice.array(), slice.arrayOffset(), slice.limit()), length);
+            out.write(after.getBytes(UTF_8));
+        });
     }
 
     private void begin() throws IOException {
@@ -141,45 +127,11 @@ final class JsonResponses {
         }
     }
 
-    private static byte[] chunkHead(long length) {
-        return (Long.toHexString(length) + "\r\n").getBytes(UTF_8);
+    private String chunkHead(long length) {
+        return chunked ? Long.toHexString(length) + CRLF : "";
     }
 
-    private static long length(String before, Message message, String after) throws IOException {
-        ByteCount count = new ByteCount();
-        print(before, message, after, count);
-        return count.bytes;
-    }
-
-    private static void print(String before, Message message, String after, OutputStream out) throws IOException {
-        Writer text = new OutputStreamWriter(out, UTF_8).append(before);
-        PRINTER.appendTo(message, text);
-        text.append(after).flush();
-    }
-
-    private static final class ByteCount extends OutputStream {
-        long bytes;
-
-        @Override
-        public void write(int b) {
-            bytes++;
-        }
-
-        @Override
-        public void write(byte[] from, int offset, int length) {
-            bytes += length;
-        }
-    }
-
-    private final class Socket extends OutputStream {
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] from, int offset, int length) throws IOException {
-            send(ByteBuffer.wrap(from, offset, length));
-        }
+    private String chunkEnd() {
+        return chunked ? CRLF : "";
     }
 }

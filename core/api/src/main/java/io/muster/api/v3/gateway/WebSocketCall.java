@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.PortCalls;
 import io.muster.api.v3.port.RemoteClient;
 import io.muster.api.v3.port.V3Port;
@@ -108,24 +109,37 @@ final class WebSocketCall {
 
     private <Q extends Message, A extends Message> void call(V3Method.Unary<Q, A> method) throws IOException {
         Result<Q> request = next(method.request());
-        CompletableFuture<Result<A>> result = request.then(parsed -> {
+        CompletableFuture<Result<V3Reply<A>>> result = request.then(parsed -> {
             awaitClose();
             return port.calls().call(method, parsed, client);
         });
         switch (result.join()) {
-            case Result.Ok<A> ok -> JsonResponses.send(socket, "", ok.value(), "");
-            case Result.Failed<A> failed -> fail(failed.error());
+            case Result.Ok<V3Reply<A>> ok -> respond(ok.value());
+            case Result.Failed<V3Reply<A>> failed -> fail(failed.error());
+        }
+    }
+
+    private void respond(V3Reply<?> reply) throws IOException {
+        try (ResponseText text = new ResponseText(reply, port.calls(), memory)) {
+            long length;
+            try {
+                length = text.length();
+            } catch (ResponseText.Unreadable e) {
+                fail(e.error);
+                return;
+            }
+            JsonResponses.send(socket, "", text, length, "");
         }
     }
 
     private <Q extends Message, A extends Message> void stream(V3Method.Streaming<Q, A> method)
             throws IOException, InterruptedException {
-        GatewayStream<A> stream = new GatewayStream<>(memory);
-        var _ = ended.thenRun(() -> stream.fail(GatewayCall.CANCELLED));
+        GatewayStream<A> stream = new GatewayStream<>(port.calls(), memory);
+        var _ = ended.thenRun(() -> stream.fail(V3Error.CANCELLED));
         V3Error error = stream.run(
                 port.calls().open(method, stream, client),
                 new Requests<>(method, stream),
-                message -> JsonResponses.send(socket, JsonResponses.RESULT, message, "}"));
+                (text, length) -> JsonResponses.send(socket, JsonResponses.RESULT, text, length, "}"));
         if (error != null && !ended.isDone()) {
             socket.send(GatewayErrors.ofStream(error).getBytes(UTF_8));
         }

@@ -3,9 +3,13 @@ package io.muster.api.v3.kv;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.muster.grpc.v3.DeleteRangeResponse;
+import io.muster.grpc.v3.PutResponse;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.ResponseOp;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.host.process.DurationHistogram;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Result;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +38,20 @@ final class KvMeters {
     }
 
     /// Counts a transaction and the operations that it ran.
-    void count(TxnResponse txn) {
+    void count(Outline<?> outline) {
+        switch (outline.head()) {
+            case TxnResponse txn -> count(txn);
+            case RangeResponse _ -> ranges.increment();
+            case PutResponse _ -> puts.increment();
+            case DeleteRangeResponse _ -> deletes.increment();
+            default -> {}
+        }
+        if (outline instanceof Outline.Nested<?> nested) {
+            nested.children().forEach(this::count);
+        }
+    }
+
+    private void count(TxnResponse txn) {
         txns.increment();
         for (ResponseOp op : txn.getResponsesList()) {
             switch (op.getResponseCase()) {

@@ -1,9 +1,12 @@
 package io.muster.api.v3.kv;
 
+import com.google.protobuf.Message;
 import io.muster.api.v3.call.Requires;
+import io.muster.api.v3.call.SharedView;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Service;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.CompactionRequest;
@@ -14,11 +17,13 @@ import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.RangeStreamResponse;
 import io.muster.grpc.v3.RequestOp;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.kv.RequestCheck;
@@ -32,7 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// `etcdserverpb.KV`.
 public final class V3KvService implements V3Service {
     private static final String NAME = "etcdserverpb.KV/";
-    private static final V3Error CANCELLED = new V3Error(V3Error.Code.CANCELLED, "context canceled");
 
     private final V3Context context;
     private final KvMeters meters;
@@ -51,13 +55,19 @@ public final class V3KvService implements V3Service {
                         RangeResponse.getDefaultInstance(),
                         Requires.USER,
                         this::range),
-                new V3Method.Unary<>(
+                new V3Method.Streaming<>(
+                        NAME + "RangeStream",
+                        RangeRequest.getDefaultInstance(),
+                        RangeStreamResponse.getDefaultInstance(),
+                        Requires.USER,
+                        (responses, call) -> new RangeStream(context, meters, responses, call)),
+                V3Method.unary(
                         NAME + "Put",
                         PutRequest.getDefaultInstance(),
                         PutResponse.getDefaultInstance(),
                         Requires.USER,
                         this::put),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "DeleteRange",
                         DeleteRangeRequest.getDefaultInstance(),
                         DeleteRangeResponse.getDefaultInstance(),
@@ -68,8 +78,8 @@ public final class V3KvService implements V3Service {
                         TxnRequest.getDefaultInstance(),
                         TxnResponse.getDefaultInstance(),
                         Requires.USER,
-                        this::txn),
-                new V3Method.Unary<>(
+                        this::txnOfAnySize),
+                V3Method.unary(
                         NAME + "Compact",
                         CompactionRequest.getDefaultInstance(),
                         CompactionResponse.getDefaultInstance(),
@@ -77,17 +87,17 @@ public final class V3KvService implements V3Service {
                         this::compact));
     }
 
-    public CompletableFuture<Result<RangeResponse>> range(RangeRequest request, V3Call call) {
-        return unless(RequestCheck.check(request), () -> context.read(
+    public CompletableFuture<Result<V3Reply<RangeResponse>>> range(RangeRequest request, V3Call call) {
+        return unless(RequestCheck.check(request), () -> context.readShared(
                         call.identity(),
                         !request.getSerializable(),
-                        () -> context.log().cachedRange(request, call.identity()),
-                        whileAwaited(call, view -> read(view, request, call)))
-                .thenApply(result -> result.map(response -> {
+                        () -> cached(request, call),
+                        whileAwaited(call, shared -> read(shared, request, call)))
+                .thenApply(result -> result.map(reply -> {
                     meters.ranges.increment();
-                    return response.toBuilder()
-                            .setHeader(header(response.getHeader()))
-                            .build();
+                    return reply.withHead(reply.head().toBuilder()
+                            .setHeader(header(reply.head().getHeader()))
+                            .build());
                 })));
     }
 
@@ -113,40 +123,72 @@ public final class V3KvService implements V3Service {
                 })));
     }
 
+    /// Runs a transaction that writes, and whose response is small.
     public CompletableFuture<Result<TxnResponse>> txn(TxnRequest request, V3Call call) {
+        return txnOfAnySize(request, call).thenApply(result -> result.map(V3Reply::takeWhole));
+    }
+
+    private CompletableFuture<Result<V3Reply<TxnResponse>>> txnOfAnySize(TxnRequest request, V3Call call) {
         return unless(RequestCheck.check(request, context.settings().maxTxnOps()), () -> run(request, call)
-                .thenApply(result -> result.map(response -> {
-                    meters.count(response);
-                    return response.toBuilder()
-                            .setHeader(header(response.getHeader()))
-                            .build();
+                .thenApply(result -> result.map(reply -> {
+                    meters.count(reply.outline());
+                    return reply.withHead(reply.head().toBuilder()
+                            .setHeader(header(reply.head().getHeader()))
+                            .build());
                 })));
     }
 
-    private Result<RangeResponse> read(MvccView view, RangeRequest request, V3Call call) {
+    private @Nullable Result<V3Reply<RangeResponse>> cached(RangeRequest request, V3Call call) {
+        Result<RangeResponse> known = context.log().cachedRange(request, call.identity());
+        // Without room for it, a read gets the response in a form that needs none.
+        boolean fits = !(known instanceof Result.Ok<RangeResponse> ok)
+                || call.client().memory().grow(ok.value().getSerializedSize()) == null;
+        return known != null && fits ? known.map(V3Reply::of) : null;
+    }
+
+    private Result<V3Reply<RangeResponse>> read(SharedView shared, RangeRequest request, V3Call call) {
         long begun = context.scheduler().nanoTime();
-        Result<RangeResponse> result =
-                view.range(request, call.identity(), call.client().memory());
+        MvccView view = shared.view();
+        Result<V3Reply<RangeResponse>> result = orStreamed(
+                view.range(request, call.identity(), call.client().memory()),
+                () -> view.outline(request, call.identity()).map(shared::reply));
         meters.rangeRead(result, context.scheduler().nanoTime() - begun);
         return result;
     }
 
-    private CompletableFuture<Result<TxnResponse>> run(TxnRequest request, V3Call call) {
-        return RequestCheck.isReadOnly(request)
-                ? context.read(
-                        call.identity(),
-                        !isSerializable(request),
-                        whileAwaited(
-                                call,
-                                view -> view.read(
-                                        request, call.identity(), call.client().memory())))
-                : context.propose(V3Command.newBuilder().setTxn(request), call.identity(), TxnResponse.class);
+    private CompletableFuture<Result<V3Reply<TxnResponse>>> run(TxnRequest request, V3Call call) {
+        if (!RequestCheck.isReadOnly(request)) {
+            return context.propose(V3Command.newBuilder().setTxn(request), call.identity(), TxnResponse.class)
+                    .thenApply(result -> result.map(V3Reply::of));
+        }
+        return context.readShared(
+                call.identity(),
+                !isSerializable(request),
+                whileAwaited(
+                        call,
+                        shared -> orStreamed(
+                                shared.view()
+                                        .read(
+                                                request,
+                                                call.identity(),
+                                                call.client().memory()),
+                                () -> shared.view()
+                                        .outline(request, call.identity())
+                                        .map(shared::reply))));
+    }
+
+    private static <A extends Message> Result<V3Reply<A>> orStreamed(
+            Result<A> whole, Supplier<Result<V3Reply<A>>> streamed) {
+        return whole instanceof Result.Failed<A> failed && failed.error().equals(ResponseMemory.FULL)
+                ? streamed.get()
+                : whole.map(V3Reply::of);
     }
 
     // Clients that time out and retry would otherwise keep the readers busy with requests that nobody waits for.
-    private static <A> Function<MvccView, Result<A>> whileAwaited(V3Call call, Function<MvccView, Result<A>> query) {
+    private static <A> Function<SharedView, Result<A>> whileAwaited(
+            V3Call call, Function<SharedView, Result<A>> query) {
         CompletableFuture<Void> ended = call.client().ended().toCompletableFuture();
-        return view -> ended.isDone() ? CANCELLED.result() : query.apply(view);
+        return view -> ended.isDone() ? V3Error.CANCELLED.result() : query.apply(view);
     }
 
     // Unlike in etcd, comparisons without any range are linearizable: the client has not asked for less.

@@ -1,12 +1,12 @@
 package io.muster.api.v3.lease;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.Counter;
 import io.muster.api.v3.call.Requires;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Service;
 import io.muster.common.admission.Budget;
 import io.muster.common.os.HeapShare;
@@ -21,20 +21,14 @@ import io.muster.grpc.v3.LeaseLeasesRequest;
 import io.muster.grpc.v3.LeaseLeasesResponse;
 import io.muster.grpc.v3.LeaseRevokeRequest;
 import io.muster.grpc.v3.LeaseRevokeResponse;
-import io.muster.grpc.v3.LeaseStatus;
 import io.muster.grpc.v3.LeaseTimeToLiveRequest;
 import io.muster.grpc.v3.LeaseTimeToLiveResponse;
 import io.muster.mvcc.MvccView;
-import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.lease.Leases;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// `etcdserverpb.Lease`.
 public final class V3LeaseService implements V3Service {
@@ -46,9 +40,6 @@ public final class V3LeaseService implements V3Service {
 
     // A keepalive in flight takes about 1 KiB.
     private static final long MAX_KEEPALIVES = HeapShare.LEASE_KEEPALIVES.bytes() / 1024;
-
-    // What a response takes on the heap for each lease or key, besides the key's bytes.
-    private static final int ITEM_BYTES = 64;
 
     private final V3Context context;
     private final LeaseTimers timers = new LeaseTimers();
@@ -76,13 +67,13 @@ public final class V3LeaseService implements V3Service {
     @Override
     public List<V3Method<?, ?>> methods() {
         return List.of(
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "LeaseGrant",
                         LeaseGrantRequest.getDefaultInstance(),
                         LeaseGrantResponse.getDefaultInstance(),
                         Requires.USER,
                         this::grant),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "LeaseRevoke",
                         LeaseRevokeRequest.getDefaultInstance(),
                         LeaseRevokeResponse.getDefaultInstance(),
@@ -106,7 +97,10 @@ public final class V3LeaseService implements V3Service {
                         LeaseLeasesRequest.getDefaultInstance(),
                         LeaseLeasesResponse.getDefaultInstance(),
                         Requires.USER,
-                        (_, call) -> context.read(call.identity(), true, view -> list(view, call))));
+                        (_, call) -> context.readShared(
+                                call.identity(), true, shared -> new LeaseLists(context, shared.view(), call)
+                                        .all()
+                                        .map(shared::reply))));
     }
 
     @Override
@@ -164,75 +158,28 @@ public final class V3LeaseService implements V3Service {
         }));
     }
 
-    private CompletableFuture<Result<LeaseTimeToLiveResponse>> timeToLive(LeaseTimeToLiveRequest request, V3Call call) {
-        return context.read(call.identity(), true, view -> {
+    private CompletableFuture<Result<V3Reply<LeaseTimeToLiveResponse>>> timeToLive(
+            LeaseTimeToLiveRequest request, V3Call call) {
+        return context.readShared(call.identity(), true, shared -> {
+            MvccView view = shared.view();
             var response = LeaseTimeToLiveResponse.newBuilder()
                     .setHeader(context.header(view.state().revision()))
                     .setID(request.getID());
             StoredLease lease = Leases.find(view.tables(), request.getID());
             if (lease == null) {
-                return Result.of(response.setTTL(-1).build());
-            }
-            V3Error error = !request.getKeys()
-                    ? null
-                    : visitKeys(view, lease, key -> {
-                        V3Error refusal = context.checkRead(call.identity(), KeyRange.single(key));
-                        response.addKeys(key);
-                        return refusal == null ? call.client().memory().grow(ITEM_BYTES + key.size()) : refusal;
-                    });
-            if (error != null) {
-                return error.result();
+                return Result.of(V3Reply.of(response.setTTL(-1).build()));
             }
             // A lease from a file has no stamp time, and starts with the member.
             long age = context.isLeader() || lease.getStampTime() == 0
                     ? 0
                     : context.log().now().toEpochMilli() - lease.getStampTime();
-            return Result.of(response.setGrantedTTL(lease.getTtl())
+            LeaseTimeToLiveResponse head = response.setGrantedTTL(lease.getTtl())
                     .setTTL(timers.remaining(lease, tracker.millis(), age))
-                    .build());
+                    .build();
+            return request.getKeys()
+                    ? new LeaseLists(context, view, call).withKeys(head).map(shared::reply)
+                    : Result.of(V3Reply.of(head));
         });
-    }
-
-    // As in etcd, the lease that expires first comes first.
-    private Result<LeaseLeasesResponse> list(MvccView view, V3Call call) {
-        V3Error refusal = call.client()
-                .memory()
-                .grow(2 * ITEM_BYTES * Leases.totals(view.tables()).count());
-        if (refusal != null) {
-            return refusal.result();
-        }
-        List<StoredLease> leases = new ArrayList<>();
-        Leases.forEachAfter(view.tables(), 0, leases::add);
-        // As in etcd 3.5, the list needs read access to the keys of all leases.
-        for (StoredLease lease :
-                context.check(call.identity(), Requires.ROOT) == null ? List.<StoredLease>of() : leases) {
-            refusal = visitKeys(view, lease, key -> context.checkRead(call.identity(), KeyRange.single(key)));
-            if (refusal != null) {
-                return refusal.result();
-            }
-        }
-        leases.sort(Comparator.comparingLong(lease -> lease.getStampTime() + 1000 * Leases.span(lease)));
-        var response = LeaseLeasesResponse.newBuilder()
-                .setHeader(context.header(view.state().revision()));
-        leases.forEach(lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.getId())));
-        return Result.of(response.build());
-    }
-
-    // Stops at the first error.
-    private static @Nullable V3Error visitKeys(
-            MvccView view, StoredLease lease, Function<ByteString, @Nullable V3Error> visitor) {
-        List<V3Error> errors = new ArrayList<>(1);
-        Leases.everyChunk(view.tables(), lease.getId(), keys -> {
-            for (ByteString key : keys) {
-                V3Error error = visitor.apply(key);
-                if (error != null) {
-                    errors.add(error);
-                    return false;
-                }
-            }
-            return true;
-        });
-        return errors.isEmpty() ? null : errors.getFirst();
     }
 
     private <A extends Message> CompletableFuture<Result<A>> propose(

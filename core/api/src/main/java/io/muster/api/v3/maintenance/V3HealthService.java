@@ -38,7 +38,7 @@ public final class V3HealthService implements V3Service {
     @Override
     public List<V3Method<?, ?>> methods() {
         return List.of(
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "Check",
                         HealthCheckRequest.getDefaultInstance(),
                         HealthCheckResponse.getDefaultInstance(),

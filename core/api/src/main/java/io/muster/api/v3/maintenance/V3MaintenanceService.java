@@ -82,44 +82,44 @@ public final class V3MaintenanceService implements V3Service {
     @Override
     public List<V3Method<?, ?>> methods() {
         return List.of(
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "Status",
                         StatusRequest.getDefaultInstance(),
                         StatusResponse.getDefaultInstance(),
                         Requires.USER,
                         (_, _) -> completedFuture(Result.of(status()))),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "Alarm",
                         AlarmRequest.getDefaultInstance(),
                         AlarmResponse.getDefaultInstance(),
                         // The store requires root for changes.
                         Requires.USER,
                         this::alarm),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "Defragment",
                         DefragmentRequest.getDefaultInstance(),
                         DefragmentResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (_, _) -> defragment()),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "Hash",
                         HashRequest.getDefaultInstance(),
                         HashResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (_, call) -> hash(call)),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "HashKV",
                         HashKVRequest.getDefaultInstance(),
                         HashKVResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (request, call) -> hashKv(request.getRevision(), call)),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "MoveLeader",
                         MoveLeaderRequest.getDefaultInstance(),
                         MoveLeaderResponse.getDefaultInstance(),
                         Requires.ROOT,
                         (request, _) -> new LeaderMove(context, request.getTargetID()).start()),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         SERVICE + "Downgrade",
                         DowngradeRequest.getDefaultInstance(),
                         DowngradeResponse.getDefaultInstance(),

@@ -107,9 +107,9 @@ final class CallMeters {
             receivedBytes.increment(message.getSerializedSize());
         }
 
-        void sent(Message message) {
+        void sent(long bytes) {
             sent.increment();
-            sentBytes.increment(message.getSerializedSize());
+            sentBytes.increment((double) bytes);
         }
 
         void handled(int status, long begun) {

@@ -1,9 +1,13 @@
 package io.muster.api.v3.port;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
+import io.muster.api.v3.response.Encoding;
+import io.muster.api.v3.response.StreamedResponse;
 import io.muster.common.admission.Audience;
 import io.muster.grpc.ClientPolicy;
 import io.muster.grpc.Code;
@@ -12,13 +16,17 @@ import io.muster.grpc.GrpcCaller;
 import io.muster.grpc.GrpcPort;
 import io.muster.grpc.GrpcReply;
 import io.muster.grpc.Method;
+import io.muster.grpc.Outgoing;
 import io.muster.grpc.Refusal;
 import io.muster.grpc.Services;
 import io.muster.grpc.Stream;
 import io.muster.http.server.PortUsage;
 import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /// Serves the v3 methods by gRPC.
@@ -40,7 +48,6 @@ final class GrpcBinding {
                 port.callBytes,
                 port.usage.v3BodyBytes,
                 port.usage.responseBytes,
-                port.largeResponseBytes,
                 port.usage.patience(),
                 port.usage::clientWasTooSlow,
                 new ClientPolicy(keepalive.minTime(), keepalive.interval(), keepalive.timeout(), false));
@@ -68,15 +75,15 @@ final class GrpcBinding {
         }
         switch (offered) {
             case V3Method.Unary<Q, A> unary ->
-                services.single(
+                services.unary(
                         method, Audience.V3_USERS, (request, caller) -> calls.call(unary, request, client(caller))
-                                .thenApply(GrpcBinding::reply));
+                                .thenApply(result -> reply(result, calls)));
             case V3Method.Streaming<Q, A> streaming ->
                 services.stream(
                         method,
                         Audience.V3_USERS,
                         (answers, caller) ->
-                                new Requests<>(calls.open(streaming, new Responses<>(answers), client(caller))));
+                                new Requests<>(calls.open(streaming, new Responses<>(answers, calls), client(caller))));
         }
     }
 
@@ -85,11 +92,20 @@ final class GrpcBinding {
                 caller.connection().getEndPoint(), false, caller.header(), caller.responseMemory(), caller.ended());
     }
 
-    private static <A> GrpcReply<A> reply(Result<A> result) {
+    private static <A extends Message> GrpcReply<Outgoing> reply(Result<V3Reply<A>> result, PortCalls calls) {
         return switch (result) {
-            case Result.Ok<A> ok -> GrpcReply.of(ok.value());
-            case Result.Failed<A> failed -> new GrpcReply.Refused<>(refusal(failed.error()));
+            case Result.Ok<V3Reply<A>>(V3Reply<A> reply) ->
+                GrpcReply.of(
+                        reply.outline() instanceof Outline.Whole<A>
+                                ? new Outgoing.Whole(reply.takeWhole())
+                                : sliced(reply, calls));
+            case Result.Failed<V3Reply<A>> failed -> new GrpcReply.Refused<>(refusal(failed.error()));
         };
+    }
+
+    private static Outgoing.Sliced sliced(V3Reply<?> reply, PortCalls calls) {
+        return new Slices(
+                calls.encode(reply, Encoding.PROTOBUF), reply.outline().size());
     }
 
     private static Refusal refusal(V3Error error) {
@@ -108,10 +124,40 @@ final class GrpcBinding {
         }
     }
 
-    private record Responses<A>(Stream.Answers<A> answers) implements V3Responses<A> {
+    private record Slices(StreamedResponse response, long size) implements Outgoing.Sliced {
         @Override
-        public void send(A message) {
-            answers.send(message);
+        public ByteString next(int max) {
+            return response.next(max);
+        }
+
+        @Override
+        public CompletionStage<Optional<Refusal>> load() {
+            // More bytes were announced than the parts have.
+            return response.isComplete()
+                    ? CompletableFuture.completedFuture(
+                            Optional.of(new Refusal(Code.INTERNAL, "the response ended early")))
+                    : response.load().thenApply(failure -> failure.map(GrpcBinding::refusal));
+        }
+
+        @Override
+        public boolean isInMemory() {
+            return response.isInMemory();
+        }
+
+        @Override
+        public void close() {
+            response.close();
+        }
+    }
+
+    private record Responses<A extends Message>(Stream.Answers<A> answers, PortCalls calls) implements V3Responses<A> {
+        @Override
+        public void send(V3Reply<A> reply) {
+            if (reply.outline() instanceof Outline.Whole<A>) {
+                answers.send(reply.takeWhole());
+            } else {
+                answers.sendSliced(sliced(reply, calls));
+            }
         }
 
         @Override

@@ -41,7 +41,6 @@ public final class GrpcRejection implements Http2Service, AutoCloseable {
                     new Budget("its limit for gRPC calls", CALL_BYTES),
                     usage.v3BodyBytes,
                     usage.responseBytes,
-                    usage.responseBytes,
                     usage.patience(),
                     usage::clientWasTooSlow,
                     ClientPolicy.STRICT);

@@ -4,9 +4,12 @@ import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
-import io.muster.grpc.MessageSize;
+import io.muster.api.v3.response.Encoding;
+import io.muster.api.v3.response.PartMemory;
+import io.muster.api.v3.response.StreamedResponse;
 import io.muster.member.v3.V3Settings;
 import io.muster.mvcc.Inspector;
 import io.muster.mvcc.api.Result;
@@ -32,14 +35,21 @@ public final class PortCalls {
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final V3Dispatcher dispatcher;
+    private final PartMemory parts;
     private final BooleanSupplier stopping;
     private final CallMeters meters;
     private final RequestDurations durations;
     private final Map<String, V3Method<?, ?>> methods = new LinkedHashMap<>();
     private final Set<Open> open = ConcurrentHashMap.newKeySet();
 
-    PortCalls(V3Dispatcher dispatcher, V3Settings settings, MeterRegistry registry, BooleanSupplier stopping) {
+    PortCalls(
+            V3Dispatcher dispatcher,
+            V3Settings settings,
+            PartMemory parts,
+            MeterRegistry registry,
+            BooleanSupplier stopping) {
         this.dispatcher = dispatcher;
+        this.parts = parts;
         this.stopping = stopping;
         dispatcher.methods().forEach(method -> methods.put(method.name(), method));
         this.meters = new CallMeters(methods.values(), settings.extensiveMetrics(), registry);
@@ -64,9 +74,9 @@ public final class PortCalls {
     }
 
     /// Like [V3Dispatcher#call]. The client's memory covers the response.
-    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+    public <Q extends Message, A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method.Unary<Q, A> method, Q request, RemoteClient client) {
-        CompletableFuture<Result<A>> result = new CompletableFuture<>();
+        CompletableFuture<Result<V3Reply<A>>> result = new CompletableFuture<>();
         OpenUnary<A> call = new OpenUnary<>(meters.of(method), client, result);
         if (call.begin()) {
             call.counters.received(request);
@@ -74,10 +84,15 @@ public final class PortCalls {
             long begun = durations.now();
             var _ = dispatcher.call(method, request, client).thenAccept(outcome -> {
                 durations.record(method, type, outcome instanceof Result.Ok, begun);
-                call.respond(outcome);
+                call.respond(outcome, request);
             });
         }
         return result;
+    }
+
+    /// The bytes of a reply, which takes its place.
+    public StreamedResponse encode(V3Reply<?> reply, Encoding encoding) {
+        return new StreamedResponse(reply, encoding, parts, dispatcher.parts());
     }
 
     /// Like [V3Dispatcher#inspect].
@@ -117,6 +132,14 @@ public final class PortCalls {
                 .join();
     }
 
+    // The limit of protobuf and of etcd, whose text this begins with.
+    private static V3Error tooLarge(long bytes) {
+        return new V3Error(
+                V3Error.Code.RESOURCE_EXHAUSTED,
+                "grpc: trying to send message larger than max (" + bytes + " vs. " + Integer.MAX_VALUE
+                        + "); a retry cannot help: read with a limit or with RangeStream, and watch with the option fragment");
+    }
+
     private abstract class Open {
         final CallMeters.OfMethod counters;
         final RemoteClient client;
@@ -130,6 +153,10 @@ public final class PortCalls {
         }
 
         abstract void fail(V3Error error);
+
+        final boolean isTooLarge(long bytes) {
+            return bytes > Integer.MAX_VALUE && !client.viaGateway();
+        }
 
         /// False if the port is stopping; the call has failed then.
         final boolean begin() {
@@ -150,39 +177,39 @@ public final class PortCalls {
     private final class OpenUnary<A extends Message> extends Open {
         // Null once it is complete: the call stays open until its client has read the response, and only the encoded
         // bytes count against the budget.
-        private final AtomicReference<@Nullable CompletableFuture<Result<A>>> pending;
+        private final AtomicReference<@Nullable CompletableFuture<Result<V3Reply<A>>>> pending;
 
-        OpenUnary(CallMeters.OfMethod counters, RemoteClient client, CompletableFuture<Result<A>> result) {
+        OpenUnary(CallMeters.OfMethod counters, RemoteClient client, CompletableFuture<Result<V3Reply<A>>> result) {
             super(counters, client);
             this.pending = new AtomicReference<>(result);
         }
 
-        void respond(Result<A> outcome) {
+        void respond(Result<V3Reply<A>> outcome, Message request) {
             switch (outcome) {
-                case Result.Ok<A> ok -> {
-                    // The gateway keeps the objects until its client has read the response.
-                    V3Error noRoom = client.cover(
-                            client.viaGateway()
-                                    ? MessageSize.heapBytes(ok.value())
-                                    : ok.value().getSerializedSize());
-                    if (noRoom != null) {
-                        fail(noRoom);
-                        return;
-                    }
-                    CompletableFuture<Result<A>> result = pending.getAndSet(null);
-                    if (result != null) {
-                        status = 0;
-                        counters.sent(ok.value());
-                        result.complete(ok);
-                    }
-                }
-                case Result.Failed<A> failed -> fail(failed.error());
+                case Result.Ok<V3Reply<A>> ok -> respond(ok.value(), request);
+                case Result.Failed<V3Reply<A>> failed -> fail(failed.error());
             }
+        }
+
+        private void respond(V3Reply<A> reply, Message request) {
+            long size = reply.outline().size();
+            V3Error refusal = isTooLarge(size) ? tooLarge(size) : client.cover(reply.outline(), request);
+            if (refusal != null) {
+                fail(refusal);
+            }
+            CompletableFuture<Result<V3Reply<A>>> result = pending.getAndSet(null);
+            if (result == null) {
+                reply.release().run();
+                return;
+            }
+            status = 0;
+            counters.sent(size);
+            result.complete(Result.of(reply));
         }
 
         @Override
         void fail(V3Error error) {
-            CompletableFuture<Result<A>> result = pending.getAndSet(null);
+            CompletableFuture<Result<V3Reply<A>>> result = pending.getAndSet(null);
             if (result != null) {
                 status = error.code().number();
                 result.complete(error.result());
@@ -216,9 +243,15 @@ public final class PortCalls {
         }
 
         @Override
-        public void send(A message) {
-            counters.sent(message);
-            responses.send(message);
+        public void send(V3Reply<A> reply) {
+            long size = reply.outline().size();
+            if (isTooLarge(size)) {
+                reply.release().run();
+                fail(tooLarge(size));
+            } else {
+                counters.sent(size);
+                responses.send(reply);
+            }
         }
 
         @Override

@@ -1,9 +1,11 @@
 package io.muster.api.v3.port;
 
+import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
 import io.muster.grpc.V2Report;
 import io.muster.http.tls.ServerTls;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import java.net.InetAddress;
@@ -17,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 /// The client of one call on a connection. It reads everything at once, because a call may outlive its request.
 public final class RemoteClient implements V3Client, ResponseMemory {
     private static final List<String> PROXIED = List.of("via", "forwarded", "x-forwarded-for");
+    // A larger response is read while it is sent. JSON is printed whole, which takes several times its size.
+    private static final int WHOLE_BYTES = 2 << 20;
+    private static final long WHOLE_JSON_BYTES = 128 << 10;
+    // The gateway keeps the objects and their text until its client has read the response.
+    private static final int JSON_FACTOR = 3;
 
     private final boolean viaGateway;
     private final @Nullable String token;
@@ -94,17 +101,27 @@ public final class RemoteClient implements V3Client, ResponseMemory {
 
     @Override
     public @Nullable V3Error grow(long bytes) {
-        return memory.grow(bytes) ? null : new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, memory.refusal());
+        long wanted = viaGateway ? JSON_FACTOR * bytes : bytes;
+        if (memory.held() + wanted <= (viaGateway ? JSON_FACTOR * WHOLE_JSON_BYTES : WHOLE_BYTES)
+                && memory.growIfPlenty(wanted)) {
+            return null;
+        }
+        memory.shrink(memory.held());
+        return FULL;
     }
 
     /// Reserves what is missing for a finished response. It may be that of a write, which has taken effect.
     @Nullable
-    V3Error cover(long bytes) {
+    V3Error cover(Outline<?> response, Message request) {
+        // An outline keeps the keys of its request.
+        long bytes = response instanceof Outline.Whole
+                ? response.size() * (viaGateway ? JSON_FACTOR : 1)
+                : response.heapBytes() + request.getSerializedSize();
         return memory.cover(bytes)
                 ? null
                 : new V3Error(
                         V3Error.Code.RESOURCE_EXHAUSTED,
-                        "the request was executed, but its response of " + bytes + " bytes was dropped: "
+                        "the request was executed, but its response of " + response.size() + " bytes was dropped: "
                                 + memory.refusal());
     }
 

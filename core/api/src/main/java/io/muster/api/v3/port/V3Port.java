@@ -2,11 +2,13 @@ package io.muster.api.v3.port;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.v3.call.V3Dispatcher;
+import io.muster.api.v3.response.PartMemory;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Budget;
 import io.muster.common.net.RequestStream;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.GrpcPort;
+import io.muster.host.loop.Scheduler;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.Limit;
 import io.muster.http.server.PortUsage;
@@ -40,7 +42,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
     final PortUsage usage;
     final Limit connectionBytes;
     final Limit callBytes;
-    final Limit largeResponseBytes;
+    private final PartMemory parts;
 
     // Guarded by this.
     private @Nullable GrpcPort grpc;
@@ -62,11 +64,9 @@ public final class V3Port implements Http2Service, AutoCloseable {
         this.connectionBytes =
                 shareOfHeap("grpc-connection-bytes", "gRPC connections", HeapShare.GRPC_CONNECTIONS, meters);
         this.callBytes = shareOfHeap("grpc-call-bytes", "open v3 calls", HeapShare.V3_CALLS, meters);
-        this.largeResponseBytes = shareOfHeap(
-                "large-response-bytes",
-                "large v3 responses (request fewer keys at once, or enlarge the heap)",
-                HeapShare.V3_LARGE_RESPONSES,
-                meters);
+        this.parts = new PartMemory(
+                shareOfHeap("large-response-bytes", "large v3 responses", HeapShare.V3_RESPONSE_PARTS, meters),
+                Scheduler.SYSTEM);
     }
 
     public V3Settings settings() {
@@ -85,7 +85,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
 
     /// An empty allowance for the responses of one call.
     public Allowance responseMemory() {
-        return new Allowance(usage.responseBytes, largeResponseBytes);
+        return new Allowance(usage.responseBytes);
     }
 
     /// If clients are expected, loads all that their first calls need, and completes afterwards. Never blocks or fails.
@@ -114,7 +114,7 @@ public final class V3Port implements Http2Service, AutoCloseable {
         synchronized (starting) {
             known = calls;
             if (known == null) {
-                known = new PortCalls(source.dispatcher().get(), settings(), meters, () -> stopping);
+                known = new PortCalls(source.dispatcher().get(), settings(), parts, meters, () -> stopping);
                 calls = known;
             }
             return known;

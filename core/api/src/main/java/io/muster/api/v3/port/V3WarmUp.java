@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.grpc.v3.PutRequest;
@@ -120,10 +121,10 @@ final class V3WarmUp implements V3Dispatcher {
     }
 
     @Override
-    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+    public <Q extends Message, A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method.Unary<Q, A> method, Q request, V3Client client) {
         var _ = client.ended().thenRun(ended::countDown);
-        return CompletableFuture.completedFuture(Result.of(method.response()));
+        return CompletableFuture.completedFuture(Result.of(V3Reply.of(method.response())));
     }
 
     @Override

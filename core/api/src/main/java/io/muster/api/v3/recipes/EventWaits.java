@@ -1,6 +1,7 @@
 package io.muster.api.v3.recipes;
 
 import io.muster.api.v3.call.V3Call;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.api.v3.watch.V3WatchService;
 import io.muster.grpc.v3.Event;
@@ -15,8 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Lets one call wait for events, any number of times, until the call ends.
 final class EventWaits {
-    static final V3Error CANCELLED = new V3Error(V3Error.Code.CANCELLED, "context canceled");
-
     private final V3WatchService watches;
     private final V3Call call;
     private final @Nullable V3Responses<?> stream;
@@ -30,7 +29,7 @@ final class EventWaits {
         this.stream = stream;
         var _ = call.client().ended().whenComplete((_, _) -> {
             ended = true;
-            current.complete(CANCELLED.result());
+            current.complete(V3Error.CANCELLED.result());
         });
     }
 
@@ -46,7 +45,7 @@ final class EventWaits {
         CompletableFuture<Result<Boolean>> done = new CompletableFuture<>();
         current = done;
         if (ended) {
-            done.complete(CANCELLED.result());
+            done.complete(V3Error.CANCELLED.result());
         } else {
             boolean requiresLeader = stream != null && call.client().requiresLeader();
             watches.follow(requests, call.identity(), requiresLeader, new Receiver(isLast, done), done);
@@ -64,7 +63,8 @@ final class EventWaits {
         }
 
         @Override
-        public void send(WatchResponse response) {
+        public void send(V3Reply<WatchResponse> reply) {
+            WatchResponse response = reply.takeWhole();
             if (response.getCanceled() && response.getCreated()) {
                 fail(new V3Error(V3Error.Code.UNKNOWN, response.getCancelReason()));
             } else if (response.getCanceled()) {

@@ -99,7 +99,7 @@ public final class KeyQueues {
             if (head.getCreateRevision() != own.getCreateRevision()) {
                 look();
             } else if (enqueued.getSucceeded() && waits.hasEnded()) {
-                leave(EventWaits.CANCELLED);
+                leave(V3Error.CANCELLED);
             } else {
                 succeed(enqueued);
             }
@@ -114,7 +114,7 @@ public final class KeyQueues {
                             true,
                             view -> view.read(request, call.identity(), ResponseMemory.UNLIMITED))
                     .thenAccept(result -> {
-                        switch (waits.hasEnded() ? EventWaits.CANCELLED.<TxnResponse>result() : result) {
+                        switch (waits.hasEnded() ? V3Error.CANCELLED.<TxnResponse>result() : result) {
                             case Result.Ok<TxnResponse> ok -> saw(ok.value());
                             case Result.Failed<TxnResponse> failed -> failed(failed.error());
                         }

@@ -4,6 +4,7 @@ import io.muster.api.v3.call.Requires;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Service;
 import io.muster.api.v3.kv.V3KvService;
 import io.muster.api.v3.watch.V3WatchService;
@@ -14,8 +15,10 @@ import io.muster.grpc.v3.LeaderRequest;
 import io.muster.grpc.v3.LeaderResponse;
 import io.muster.grpc.v3.ProclaimRequest;
 import io.muster.grpc.v3.ProclaimResponse;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.ResignRequest;
 import io.muster.grpc.v3.ResignResponse;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.util.List;
@@ -43,13 +46,13 @@ public final class V3ElectionService implements V3Service {
     @Override
     public List<V3Method<?, ?>> methods() {
         return List.of(
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "Campaign",
                         CampaignRequest.getDefaultInstance(),
                         CampaignResponse.getDefaultInstance(),
                         Requires.USER,
                         (request, call) -> KeyQueues.withEtcdCode(campaign(request, call))),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "Proclaim",
                         ProclaimRequest.getDefaultInstance(),
                         ProclaimResponse.getDefaultInstance(),
@@ -67,7 +70,7 @@ public final class V3ElectionService implements V3Service {
                         LeaderResponse.getDefaultInstance(),
                         Requires.USER,
                         (responses, call) -> new ElectionObserver(context, watches, responses, call)),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "Resign",
                         ResignRequest.getDefaultInstance(),
                         ResignResponse.getDefaultInstance(),
@@ -102,14 +105,24 @@ public final class V3ElectionService implements V3Service {
                         : NOT_LEADER.result()));
     }
 
-    private CompletableFuture<Result<LeaderResponse>> leader(LeaderRequest request, V3Call call) {
+    private CompletableFuture<Result<V3Reply<LeaderResponse>>> leader(LeaderRequest request, V3Call call) {
         return kv.range(QueueKeys.first(request.getName()).build(), call)
-                .thenApply(result -> result.flatMap(range -> range.getKvsCount() > 0
-                        ? Result.of(LeaderResponse.newBuilder()
-                                .setHeader(range.getHeader())
-                                .setKv(range.getKvs(0))
-                                .build())
-                        : NO_LEADER.result()));
+                .thenApply(result -> result.flatMap(V3ElectionService::leader));
+    }
+
+    private static Result<V3Reply<LeaderResponse>> leader(V3Reply<RangeResponse> range) {
+        LeaderResponse.Builder head =
+                LeaderResponse.newBuilder().setHeader(range.head().getHeader());
+        if (range.outline() instanceof Outline.Listed<RangeResponse> key) {
+            // `kv` has the same number and type as `kvs`.
+            return Result.of(new V3Reply<>(
+                    new Outline.Listed<>(head.build(), LeaderResponse.KV_FIELD_NUMBER, key.fieldBytes(), key.parts()),
+                    range.release()));
+        }
+        RangeResponse whole = range.takeWhole();
+        return whole.getKvsCount() > 0
+                ? Result.of(V3Reply.of(head.setKv(whole.getKvs(0)).build()))
+                : NO_LEADER.result();
     }
 
     private CompletableFuture<Result<ResignResponse>> resign(ResignRequest request, V3Call call) {

@@ -35,13 +35,13 @@ public final class V3LockService implements V3Service {
     @Override
     public List<V3Method<?, ?>> methods() {
         return List.of(
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "Lock",
                         LockRequest.getDefaultInstance(),
                         LockResponse.getDefaultInstance(),
                         Requires.USER,
                         (request, call) -> KeyQueues.withEtcdCode(lock(request, call))),
-                new V3Method.Unary<>(
+                V3Method.unary(
                         NAME + "Unlock",
                         UnlockRequest.getDefaultInstance(),
                         UnlockResponse.getDefaultInstance(),

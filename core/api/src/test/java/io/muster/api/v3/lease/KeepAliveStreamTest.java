@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.common.admission.Budget;
 import io.muster.grpc.v3.LeaseKeepAliveRequest;
@@ -38,7 +39,7 @@ class KeepAliveStreamTest implements V3Responses<LeaseKeepAliveResponse> {
     }
 
     @Override
-    public void send(LeaseKeepAliveResponse message) {}
+    public void send(V3Reply<LeaseKeepAliveResponse> reply) {}
 
     @Override
     public boolean isReady() {

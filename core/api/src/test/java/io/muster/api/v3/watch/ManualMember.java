@@ -10,6 +10,7 @@ import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Method;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.api.v3.kv.V3KvService;
@@ -130,7 +131,7 @@ public final class ManualMember implements V3Dispatcher {
     }
 
     @Override
-    public <Q extends Message, A extends Message> CompletableFuture<Result<A>> call(
+    public <Q extends Message, A extends Message> CompletableFuture<Result<V3Reply<A>>> call(
             V3Method.Unary<Q, A> method, Q request, V3Client caller) {
         var result = method.handler().apply(request, new V3Call(caller, Identity.getDefaultInstance()));
         run();
