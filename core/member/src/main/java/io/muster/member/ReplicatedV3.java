@@ -16,6 +16,7 @@ import io.muster.member.queue.RaftFailures;
 import io.muster.member.v3.V3Damage;
 import io.muster.member.v3.V3Failures;
 import io.muster.member.v3.V3Log;
+import io.muster.member.v3.V3Written;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
@@ -66,8 +67,13 @@ final class ReplicatedV3 implements V3Log {
     }
 
     private CompletableFuture<Result<Message>> proposeHere(V3Command command) {
+        return write(command).thenApply(result -> result.flatMap(written -> whole(command, written)));
+    }
+
+    @Override
+    public CompletableFuture<Result<V3Written>> write(V3Command command) {
         if (!isCapable()) {
-            return onceCapable(() -> proposeHere(command));
+            return onceCapable(() -> write(command));
         }
         boolean adds = adds(command);
         String obstacle = applier.obstacle();
@@ -199,11 +205,25 @@ final class ReplicatedV3 implements V3Log {
         return current;
     }
 
+    private static Result<Message> whole(V3Command command, V3Written written) {
+        return switch (written) {
+            case V3Written.Complete complete -> Result.of(complete.response());
+            case V3Written.Incomplete incomplete -> {
+                try (MvccView view = incomplete.takeView()) {
+                    yield view == null
+                            ? V3Error.TIMEOUT.result()
+                            : Result.of(view.complete(command, incomplete.response())
+                                    .whole());
+                }
+            }
+        };
+    }
+
     // The keyspace knows no v3 types, but the applier completes the future with the store's result.
     @SuppressWarnings("unchecked")
-    private static CompletableFuture<Result<Message>> resultOf(CommandOutcome outcome) {
+    private static CompletableFuture<Result<V3Written>> resultOf(CommandOutcome outcome) {
         return outcome instanceof V3Outcome committed
-                ? (CompletableFuture<Result<Message>>) committed.result()
+                ? (CompletableFuture<Result<V3Written>>) committed.result()
                 : CompletableFuture.completedFuture(
                         V3Failures.of((Failure) outcome).result());
     }

@@ -16,6 +16,7 @@ import io.muster.member.v3.V3Jobs;
 import io.muster.member.v3.V3Log;
 import io.muster.member.v3.V3Snapshot;
 import io.muster.member.v3.V3Waiters;
+import io.muster.member.v3.V3Written;
 import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
@@ -301,7 +302,16 @@ final class V3Applier {
             }
         }
         for (int i = 0; i < results.size(); i++) {
-            results.get(i).complete(applied.results().get(i));
+            boolean incomplete = applied.incomplete().contains(i);
+            results.get(i)
+                    .complete(applied.results()
+                            .get(i)
+                            .map(response -> incomplete
+                                    ? new V3Written.Incomplete(
+                                            response,
+                                            data.view(),
+                                            setup.machine().scheduler())
+                                    : new V3Written.Complete(response)));
         }
         waiters.applied(entry.index());
         if (state.compactRevision() != before.compactRevision() && !replaying) {

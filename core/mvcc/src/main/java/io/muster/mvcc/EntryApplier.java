@@ -21,7 +21,9 @@ import io.muster.mvcc.lease.Leases;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the commands of one log entry. The store's own state stays as it is until [#commit] has returned.
@@ -33,7 +35,9 @@ final class EntryApplier {
     private final EntryChanges changes;
     private final Instant time;
     private final EntryRules rules;
-    private final EntryResponses responses = new EntryResponses();
+    private final EntryResponses responses;
+    private final Set<Integer> incomplete = new HashSet<>(0);
+    private int commands;
     private final List<Revision> revisions = new ArrayList<>();
     private long freeEventBytes;
     private long puts;
@@ -46,6 +50,7 @@ final class EntryApplier {
         this.changes = changes;
         this.time = time;
         this.rules = rules;
+        this.responses = new EntryResponses(rules);
         this.freeEventBytes = withEvents ? MAX_EVENT_BYTES : 0;
         this.totals = state.totals();
         this.leaseBytes = state.leaseBytes();
@@ -58,6 +63,7 @@ final class EntryApplier {
     }
 
     Result<Message> apply(V3Command command) {
+        int position = commands++;
         boolean isOfEtcd = command.getEtcdVersion() > 0;
         if (isOfEtcd) {
             totals = totals.inheriting();
@@ -79,6 +85,9 @@ final class EntryApplier {
         totals = writer.keys().totals();
         freeEventBytes -= writer.eventBytes();
         puts += writer.puts();
+        if (writer.hasOmitted()) {
+            incomplete.add(position);
+        }
         if (!writer.events().isEmpty()) {
             revisions.add(new Revision(totals.revision(), writer.events()));
         }
@@ -87,6 +96,10 @@ final class EntryApplier {
 
     List<Revision> revisions() {
         return revisions;
+    }
+
+    Set<Integer> incomplete() {
+        return incomplete;
     }
 
     long puts() {

@@ -13,6 +13,11 @@ public record EntryRules(int clusterVersion, boolean v2Auth) {
         return clusterVersion >= 4;
     }
 
+    /// Whether a large response is left incomplete, instead of failing its command.
+    boolean omitsLargeResponses() {
+        return clusterVersion >= 4;
+    }
+
     /// Whether the CORRUPT alarm rejects the expiry of a lease.
     boolean corruptionStopsExpiry() {
         return clusterVersion >= 4;

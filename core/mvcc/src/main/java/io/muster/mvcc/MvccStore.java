@@ -102,7 +102,7 @@ public final class MvccStore {
             }
             after = entry.commit(raftIndex);
             purger.countPuts(entry.puts());
-            return new Applied(results, entry.revisions());
+            return new Applied(results, entry.revisions(), entry.incomplete());
         } finally {
             if (undo.parts() == 0) {
                 endEntry(after);

@@ -1,6 +1,8 @@
 package io.muster.mvcc;
 
+import com.google.protobuf.Message;
 import io.muster.grpc.log.Identity;
+import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.HashKVResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
@@ -40,6 +42,10 @@ public interface MvccView extends AutoCloseable {
 
     /// The responses of `RangeStream`, if the identity may read them. This view must stay open until they are sent.
     Result<RangeChunks> chunks(RangeRequest request, Identity identity);
+
+    /// Completes a response of [Applied#incomplete]. This view must be the one right after that entry, and stay open
+    /// until the response is sent.
+    <A extends Message> Outline<A> complete(V3Command command, A response);
 
     /// Replaces this view with one that reports its work, see [io.muster.mvcc.backend.MeteredView].
     MvccView metered(IntConsumer work);

@@ -1,5 +1,6 @@
 package io.muster.mvcc;
 
+import com.google.protobuf.Message;
 import io.muster.common.admission.Budget;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
@@ -27,6 +28,7 @@ import io.muster.mvcc.kv.RangeCounts;
 import io.muster.mvcc.kv.RangeOutlines;
 import io.muster.mvcc.kv.RangeQuery;
 import io.muster.mvcc.kv.Transaction;
+import io.muster.mvcc.kv.WriteOutline;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -135,6 +137,12 @@ final class StoreView implements MvccView, Backend.View {
     public Result<RangeChunks> chunks(RangeRequest request, Identity identity) {
         V3Error denied = check(stored, request, identity);
         return denied == null ? outlines.chunks(keys, request) : denied.result();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the outline has the type of the response
+    public <A extends Message> Outline<A> complete(V3Command command, A response) {
+        return (Outline<A>) WriteOutline.of(keys, outlines, command, response);
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,8 +111,16 @@ class StoreModelTest {
         log.add(commands);
         long next = model.revision() + 1;
         List<Result<Message>> results = commands.stream().map(model::apply).toList();
-        var expected = new Applied(results, model.since(next));
+        var expected = new Applied(results, model.since(next), Set.of());
         assertEquals(expected, steady.store.apply(log.size(), Instant.EPOCH, commands), commands::toString);
+        try (MvccView view = steady.store.view()) {
+            for (int i = 0; i < commands.size(); i++) {
+                V3Command command = commands.get(i);
+                Result<Message> result = results.get(i);
+                assertEquals(
+                        result, result.map(response -> whole(view.complete(command, response))), command::toString);
+            }
+        }
         assertEquals(expected, crashing.apply(log.size(), Instant.EPOCH, commands));
     }
 

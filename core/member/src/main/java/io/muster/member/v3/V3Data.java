@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ import org.slf4j.LoggerFactory;
 /// Raft log.
 public final class V3Data implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(V3Data.class);
-    private static final Applied NOTHING = new Applied(List.of(), List.of());
+    private static final Applied NOTHING = new Applied(List.of(), List.of(), Set.of());
 
     private final Path path;
     private final BackendDirectory directory;

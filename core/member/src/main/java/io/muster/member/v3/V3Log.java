@@ -51,6 +51,11 @@ public interface V3Log {
     /// A keepalive may complete earlier, and be applied several times: see [#relayKeepAlives].
     CompletableFuture<Result<Message>> propose(V3Command command);
 
+    /// Like [#propose], for a put, a delete or a transaction whose response may be large.
+    default CompletableFuture<Result<V3Written>> write(V3Command command) {
+        return propose(command).thenApply(result -> result.map(V3Written.Complete::new));
+    }
+
     /// Sends overdue keepalives to all members. One completes once any member has applied it, or the extenders of all
     /// members have accepted it. Call often, on a thread that does not wait for the disk.
     default void relayKeepAlives(LeaseExtender extender) {}

@@ -33,6 +33,7 @@ public final class KeyWriter {
     private long eventBytes;
     private int changes;
     private int puts;
+    private boolean omitted;
 
     /// Starts a command.
     ///
@@ -64,6 +65,18 @@ public final class KeyWriter {
         return puts;
     }
 
+    /// Whether the response lacks something that [ResponseMemory#FULL] has kept out; see [WriteOutline].
+    public boolean hasOmitted() {
+        return omitted;
+    }
+
+    /// Whether an error of the response's memory only leaves the response incomplete.
+    boolean omits(V3Error error) {
+        boolean full = error.equals(ResponseMemory.FULL);
+        omitted |= full;
+        return full;
+    }
+
     public Result<PutResponse> put(PutRequest request, ResponseMemory memory) {
         if (request.getLease() != 0 && !Leases.exists(tables, request.getLease())) {
             return V3Error.LEASE_NOT_FOUND.result();
@@ -77,10 +90,11 @@ public final class KeyWriter {
             lease = request.getIgnoreLease() ? before.lease() : lease;
             if (request.getPrevKv()) {
                 V3Error error = memory.grow(before.heapBytes(true));
-                if (error != null) {
+                if (error == null) {
+                    response.setPrevKv(keys.load(before));
+                } else if (!omits(error)) {
                     return error.result();
                 }
-                response.setPrevKv(keys.load(before));
             }
         } else if (request.getIgnoreValue() || request.getIgnoreLease()) {
             return V3Error.KEY_NOT_FOUND.result();
@@ -103,10 +117,11 @@ public final class KeyWriter {
             for (Version version : chunk) {
                 if (request.getPrevKv()) {
                     V3Error error = memory.grow(version.heapBytes(true));
-                    if (error != null) {
+                    if (error == null) {
+                        response.addPrevKvs(keys.load(version));
+                    } else if (!omits(error)) {
                         return error.result();
                     }
-                    response.addPrevKvs(keys.load(version));
                 }
                 change(version.key(), version, null, new byte[0]);
             }

@@ -33,7 +33,7 @@ public record Keys(TableReader tables, Totals totals) {
             return newest;
         }
         byte[] from = RowKeys.version(key, revision + 1, 0);
-        try (Cursor rows = tables.scan(Table.VERSIONS, from, RowKeys.withEnd(from, Long.MAX_VALUE))) {
+        try (Cursor rows = tables.scan(Table.VERSIONS, from, RowKeys.withEnd(from, Long.MAX_VALUE, 0))) {
             Version ended = rows.next() ? Version.read(key, rows.value()) : null;
             return ended != null && ended.mod() <= revision ? ended : null;
         }
@@ -43,15 +43,22 @@ public record Keys(TableReader tables, Totals totals) {
         if (range.isEmpty() || range.isSingle()) {
             return new KeyCursor.Single(range.isEmpty() ? null : at(range.start(), revision));
         }
+        return revision >= totals.revision() ? latest(range) : scanPast(range, revision, 0);
+    }
+
+    /// The keys at a revision, with the first `laterChanges` of the next one. The range must not be empty.
+    KeyCursor scanPast(KeyRange range, long revision, int laterChanges) {
         ByteString end = range.end();
-        var latest = new KeyCursor.Newest(
-                tables.scan(Table.LATEST, range.start().toByteArray(), end == null ? null : end.toByteArray()));
-        if (revision >= totals.revision()) {
-            return latest;
-        }
+        KeyCursor latest = latest(range);
         Cursor versions = tables.scan(
                 Table.VERSIONS, RowKeys.version(range.start(), 0, 0), end == null ? null : RowKeys.version(end, 0, 0));
-        return new PastKeyCursor(latest, versions, revision);
+        return new PastKeyCursor(latest, versions, revision, laterChanges);
+    }
+
+    private KeyCursor latest(KeyRange range) {
+        ByteString end = range.end();
+        return new KeyCursor.Newest(
+                tables.scan(Table.LATEST, range.start().toByteArray(), end == null ? null : end.toByteArray()));
     }
 
     /// The rows for [Change#read], from a position through revision `last`.

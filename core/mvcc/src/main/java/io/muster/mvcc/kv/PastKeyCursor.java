@@ -12,13 +12,16 @@ final class PastKeyCursor implements KeyCursor {
     private final KeyCursor latest;
     private final Cursor versions;
     private final long revision;
+    private final int laterChanges;
     private @Nullable Version newest;
     private @Nullable Version ended;
     private boolean endedInTime;
     private @Nullable Version current;
     private boolean started;
 
-    PastKeyCursor(KeyCursor latest, Cursor versions, long revision) {
+    /// @param laterChanges how many changes of the next revision count too
+    PastKeyCursor(KeyCursor latest, Cursor versions, long revision, int laterChanges) {
+        this.laterChanges = laterChanges;
         this.latest = latest;
         this.versions = versions;
         this.revision = revision;
@@ -35,11 +38,11 @@ final class PastKeyCursor implements KeyCursor {
             boolean visible;
             if (newest != null && (ended == null || KeyRange.ORDER.compare(newest.key(), ended.key()) <= 0)) {
                 current = newest;
-                visible = newest.mod() <= revision;
+                visible = includes(newest.mod(), newest.sub());
                 advanceLatest();
             } else if (ended != null) {
                 current = ended;
-                visible = !endedInTime && ended.mod() <= revision;
+                visible = !endedInTime && includes(ended.mod(), ended.sub());
                 advanceVersions();
             } else {
                 return false;
@@ -62,6 +65,10 @@ final class PastKeyCursor implements KeyCursor {
         }
     }
 
+    private boolean includes(long changeRevision, int sub) {
+        return changeRevision <= revision || (changeRevision == revision + 1 && sub < laterChanges);
+    }
+
     private void advanceLatest() {
         newest = latest.next() ? latest.version() : null;
     }
@@ -72,13 +79,13 @@ final class PastKeyCursor implements KeyCursor {
         while (versions.next()) {
             byte[] row = versions.key();
             ByteString key = RowKeys.keyOf(row);
-            boolean inTime = RowKeys.endOf(row) <= revision;
+            boolean inTime = includes(RowKeys.endOf(row), RowKeys.endSubOf(row));
             if (ended == null || !ended.key().equals(key) || (endedInTime && !inTime)) {
                 ended = Version.read(key, versions.value());
                 endedInTime = inTime;
                 return;
             }
-            versions.seek(RowKeys.withEnd(row, inTime ? revision + 1 : Long.MAX_VALUE));
+            versions.seek(RowKeys.withEnd(row, inTime ? revision + 1 : Long.MAX_VALUE, laterChanges));
         }
         ended = null;
     }

@@ -46,7 +46,7 @@ public final class RangeChunks {
         boolean more = false;
         ByteString last = ByteString.EMPTY;
         boolean countOnly = selection.request().getCountOnly();
-        try (KeyCursor cursor = selection.keys().scan(range, selection.revision())) {
+        try (KeyCursor cursor = selection.scan(range)) {
             while (!countOnly && !more && cursor.next()) {
                 Version version = cursor.version();
                 if (bytes >= maxBytes && taken < limit) {
@@ -89,7 +89,7 @@ public final class RangeChunks {
         @Override
         public Result<Next> read(ResponseMemory memory) {
             List<Version> versions = new ArrayList<>();
-            try (KeyCursor cursor = selection.keys().scan(range, selection.revision())) {
+            try (KeyCursor cursor = selection.scan(range)) {
                 for (long bytes = 0; bytes < BYTES && versions.size() < count && cursor.next(); ) {
                     Version version = cursor.version();
                     if (selection.matches(version)) {

@@ -21,14 +21,21 @@ public final class RangeOutlines implements AutoCloseable {
     }
 
     public Result<Outline<RangeResponse>> outline(Keys keys, RangeRequest request) {
-        return Selection.of(keys, request).map(selection -> {
-            if (selection.inKeyOrder() || request.getCountOnly()) {
-                return new RangeChunks(selection, counts).read(Long.MAX_VALUE).outline();
-            }
-            SortedRange sorted = new SortedRange(selection, sortBytes);
-            sorts.add(sorted);
-            return sorted.outline();
-        });
+        return Selection.of(keys, request).map(this::outline);
+    }
+
+    Outline<RangeResponse> outline(Selection selection) {
+        if (selection.inKeyOrder() || selection.request().getCountOnly()) {
+            // The shared counts are those of complete revisions that are not compacted.
+            boolean shares = selection.laterChanges() == 0
+                    && selection.revision() >= selection.keys().totals().compactRevision();
+            return new RangeChunks(selection, shares ? counts : new RangeCounts())
+                    .read(Long.MAX_VALUE)
+                    .outline();
+        }
+        SortedRange sorted = new SortedRange(selection, sortBytes);
+        sorts.add(sorted);
+        return sorted.outline();
     }
 
     /// The request must have passed [RequestCheck#checkStream].

@@ -52,12 +52,16 @@ final class RowKeys {
         return ByteBuffer.wrap(versionRow).getLong(versionRow.length - POSITION_BYTES);
     }
 
-    /// The first row of the same key that could have ended at `endRevision`.
-    static byte[] withEnd(byte[] versionRow, long endRevision) {
+    static int endSubOf(byte[] versionRow) {
+        return ByteBuffer.wrap(versionRow).getInt(versionRow.length - Integer.BYTES);
+    }
+
+    /// The first row of the same key that could have ended at a position.
+    static byte[] withEnd(byte[] versionRow, long endRevision, int endSub) {
         return ByteBuffer.wrap(Arrays.copyOf(versionRow, versionRow.length))
                 .position(versionRow.length - POSITION_BYTES)
                 .putLong(endRevision)
-                .putInt(0)
+                .putInt(endSub)
                 .array();
     }
 }

@@ -14,7 +14,9 @@ import io.muster.mvcc.api.V3Error;
 import java.util.List;
 
 /// What a range request asks of the keys at one revision.
-record Selection(Keys keys, RangeRequest request, long revision) {
+///
+/// @param laterChanges how many changes of the next revision count too, for a range inside a transaction
+record Selection(Keys keys, RangeRequest request, long revision, int laterChanges) {
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     static Result<Selection> of(Keys keys, RangeRequest request) {
@@ -26,11 +28,17 @@ record Selection(Keys keys, RangeRequest request, long revision) {
         if (revision < keys.totals().compactRevision()) {
             return V3Error.COMPACTED.result();
         }
-        return Result.of(new Selection(keys, request, revision));
+        return Result.of(new Selection(keys, request, revision, 0));
     }
 
     KeyRange range() {
         return KeyRange.of(request.getKey(), request.getRangeEnd());
+    }
+
+    KeyCursor scan(KeyRange part) {
+        return laterChanges == 0 || part.isEmpty()
+                ? keys.scan(part, revision)
+                : keys.scanPast(part, revision, laterChanges);
     }
 
     /// The rest of the range, where clients start their next page.

@@ -174,7 +174,7 @@ final class SortedRange implements AutoCloseable {
     }
 
     private KeyCursor scan() {
-        return selection.keys().scan(selection.range(), selection.revision());
+        return selection.scan(selection.range());
     }
 
     private Entry entry(Version version, int ordinal) {

@@ -3,6 +3,8 @@ package io.muster.mvcc.kv;
 import com.google.protobuf.ByteString;
 import io.muster.grpc.v3.Compare;
 import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.RangeRequest;
+import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.RequestOp;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.ResponseOp;
@@ -187,7 +189,8 @@ public final class Transaction {
                 .setSucceeded(succeeded);
         for (RequestOp op : succeeded ? request.getSuccessList() : request.getFailureList()) {
             V3Error error = memory.grow(Version.heapBytes(ByteString.EMPTY));
-            if (error != null) {
+            // The applier keeps the outcome of each operation, whatever else it omits.
+            if (error != null && (writer == null || !error.equals(ResponseMemory.FULL))) {
                 return error.result();
             }
             if (execute(op).map(response::addResponses) instanceof Result.Failed<?> failed) {
@@ -197,11 +200,18 @@ public final class Transaction {
         return Result.of(response);
     }
 
+    private Result<RangeResponse> range(RangeRequest request) {
+        Result<RangeResponse> result = RangeQuery.run(keys(), request, memory, counts);
+        return writer != null && result instanceof Result.Failed<RangeResponse> failed && writer.omits(failed.error())
+                ? Result.of(
+                        RangeResponse.newBuilder().setHeader(keys().header()).build())
+                : result;
+    }
+
     private Result<ResponseOp.Builder> execute(RequestOp op) {
         ResponseOp.Builder response = ResponseOp.newBuilder();
         return switch (op.getRequestCase()) {
-            case REQUEST_RANGE ->
-                RangeQuery.run(keys(), op.getRequestRange(), memory, counts).map(response::setResponseRange);
+            case REQUEST_RANGE -> range(op.getRequestRange()).map(response::setResponseRange);
             case REQUEST_PUT ->
                 writer == null
                         ? NOT_READ_ONLY.result()

@@ -12,6 +12,7 @@ import io.muster.keyspace.access.Role;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Log;
 import io.muster.member.v3.V3Settings;
+import io.muster.member.v3.V3Written;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
@@ -92,10 +93,47 @@ public record V3Context(
     /// Proposes a command. The response's header has only the revision.
     public <A extends Message> CompletableFuture<Result<A>> propose(
             V3Command.Builder command, Identity identity, Class<A> response) {
+        return admit(command, identity).then(log::propose).thenApply(result -> result.map(response::cast));
+    }
+
+    /// Like [#propose], for a put, a delete or a transaction with a response of any size.
+    public <A extends Message> CompletableFuture<Result<V3Reply<A>>> write(
+            V3Command.Builder command, Identity identity, Class<A> response) {
+        return admit(command, identity).then(built -> log.write(built)
+                .thenCompose(result -> result.then(written -> switch (written) {
+                    case V3Written.Complete complete ->
+                        CompletableFuture.completedFuture(Result.of(V3Reply.of(response.cast(complete.response()))));
+                    case V3Written.Incomplete incomplete ->
+                        complete(built, response.cast(incomplete.response()), incomplete.takeView());
+                })));
+    }
+
+    private <A extends Message> CompletableFuture<Result<V3Reply<A>>> complete(
+            V3Command command, A response, @Nullable MvccView view) {
+        if (view == null) {
+            return CompletableFuture.completedFuture(V3Error.TIMEOUT.result());
+        }
+        SharedView shared = new SharedView(view.metered(readers::worked), readers);
+        return readers.query(
+                        () -> guarded(() -> Result.of(shared.reply(shared.view().complete(command, response)))))
+                .whenComplete((_, _) -> shared.close())
+                .thenApply(result -> result instanceof Result.Failed<V3Reply<A>> failed
+                        ? executed(failed.error()).result()
+                        : result);
+    }
+
+    // The advice of a read's error, to try again, would repeat the write.
+    private static V3Error executed(V3Error cause) {
+        return new V3Error(
+                V3Error.Code.INTERNAL,
+                "the request was executed, so do not repeat it; its response cannot be read: " + cause.text());
+    }
+
+    private Result<V3Command> admit(V3Command.Builder command, Identity identity) {
         // The store does not know v2's users, and a stream or a lock may have been admitted long ago.
         V3Error denied = checkV2(identity, log.state().auth());
         if (denied != null) {
-            return CompletableFuture.completedFuture(denied.result());
+            return denied.result();
         }
         if (identity.getSerializedSize() > 0) {
             command.setIdentity(identity.getRoot() ? MEMBER : identity);
@@ -105,9 +143,9 @@ public record V3Context(
         }
         V3Command built = command.build();
         if (built.getSerializedSize() > settings.maxRequestBytes() && !built.hasLease()) {
-            return CompletableFuture.completedFuture(V3Error.REQUEST_TOO_LARGE.result());
+            return V3Error.REQUEST_TOO_LARGE.result();
         }
-        return log.propose(built).thenApply(result -> result.map(response::cast));
+        return Result.of(built);
     }
 
     /// The store's present state, for queries of [#readers]. See [V3Log#view].

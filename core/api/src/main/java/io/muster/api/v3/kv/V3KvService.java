@@ -23,6 +23,7 @@ import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.mvcc.MvccView;
+import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
@@ -61,13 +62,13 @@ public final class V3KvService implements V3Service {
                         RangeStreamResponse.getDefaultInstance(),
                         Requires.USER,
                         (responses, call) -> new RangeStream(context, meters, responses, call)),
-                V3Method.unary(
+                new V3Method.Unary<>(
                         NAME + "Put",
                         PutRequest.getDefaultInstance(),
                         PutResponse.getDefaultInstance(),
                         Requires.USER,
                         this::put),
-                V3Method.unary(
+                new V3Method.Unary<>(
                         NAME + "DeleteRange",
                         DeleteRangeRequest.getDefaultInstance(),
                         DeleteRangeResponse.getDefaultInstance(),
@@ -101,31 +102,36 @@ public final class V3KvService implements V3Service {
                 })));
     }
 
-    public CompletableFuture<Result<PutResponse>> put(PutRequest request, V3Call call) {
-        return unless(RequestCheck.check(request), () -> context.propose(
+    private CompletableFuture<Result<V3Reply<PutResponse>>> put(PutRequest request, V3Call call) {
+        return unless(RequestCheck.check(request), () -> context.write(
                         V3Command.newBuilder().setPut(request), call.identity(), PutResponse.class)
-                .thenApply(result -> result.map(response -> {
+                .thenApply(result -> result.map(reply -> {
                     meters.puts.increment();
-                    return response.toBuilder()
-                            .setHeader(header(response.getHeader()))
-                            .build();
+                    return reply.withHead(reply.head().toBuilder()
+                            .setHeader(header(reply.head().getHeader()))
+                            .build());
                 })));
     }
 
-    public CompletableFuture<Result<DeleteRangeResponse>> deleteRange(DeleteRangeRequest request, V3Call call) {
-        return unless(RequestCheck.check(request), () -> context.propose(
+    public CompletableFuture<Result<V3Reply<DeleteRangeResponse>>> deleteRange(
+            DeleteRangeRequest request, V3Call call) {
+        return unless(RequestCheck.check(request), () -> context.write(
                         V3Command.newBuilder().setDeleteRange(request), call.identity(), DeleteRangeResponse.class)
-                .thenApply(result -> result.map(response -> {
+                .thenApply(result -> result.map(reply -> {
                     meters.deletes.increment();
-                    return response.toBuilder()
-                            .setHeader(header(response.getHeader()))
-                            .build();
+                    return reply.withHead(reply.head().toBuilder()
+                            .setHeader(header(reply.head().getHeader()))
+                            .build());
                 })));
     }
 
-    /// Runs a transaction that writes, and whose response is small.
+    /// Runs a transaction whose response has only a few keys.
     public CompletableFuture<Result<TxnResponse>> txn(TxnRequest request, V3Call call) {
-        return txnOfAnySize(request, call).thenApply(result -> result.map(V3Reply::takeWhole));
+        return txnOfAnySize(request, call)
+                .thenCompose(result -> result.then(reply -> reply.outline() instanceof Outline.Whole<TxnResponse>
+                        ? CompletableFuture.completedFuture(Result.of(reply.takeWhole()))
+                        : context.readPart(() -> Result.of(reply.outline().whole()))
+                                .whenComplete((_, _) -> reply.release().run())));
     }
 
     private CompletableFuture<Result<V3Reply<TxnResponse>>> txnOfAnySize(TxnRequest request, V3Call call) {
@@ -158,8 +164,7 @@ public final class V3KvService implements V3Service {
 
     private CompletableFuture<Result<V3Reply<TxnResponse>>> run(TxnRequest request, V3Call call) {
         if (!RequestCheck.isReadOnly(request)) {
-            return context.propose(V3Command.newBuilder().setTxn(request), call.identity(), TxnResponse.class)
-                    .thenApply(result -> result.map(V3Reply::of));
+            return context.write(V3Command.newBuilder().setTxn(request), call.identity(), TxnResponse.class);
         }
         return context.readShared(
                 call.identity(),

@@ -61,7 +61,7 @@ public final class V3LockService implements V3Service {
         return kv.deleteRange(
                         DeleteRangeRequest.newBuilder().setKey(request.getKey()).build(), call)
                 .thenApply(result -> result.map(deleted -> UnlockResponse.newBuilder()
-                        .setHeader(deleted.getHeader())
+                        .setHeader(deleted.takeWhole().getHeader())
                         .build()));
     }
 }
