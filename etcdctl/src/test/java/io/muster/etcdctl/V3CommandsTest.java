@@ -61,6 +61,27 @@ class V3CommandsTest {
         assertEquals("2\n", member.ok("del --prefix kv/"));
     }
 
+    @Test
+    void streamPrintsWhatGetPrints() {
+        for (int i = 0; i < 5; i++) {
+            assertEquals(
+                    0,
+                    member.run("put streamed/" + i, String.valueOf(i).repeat(600_000))
+                            .exitCode());
+        }
+        for (String flags :
+                List.of("", " -w json", " --limit 3 -w fields", " --print-value-only", " --count-only -w fields")) {
+            assertEquals(
+                    member.ok("get --prefix streamed/" + flags), member.ok("get --prefix streamed/ --stream" + flags));
+        }
+        assertEquals("", member.ok("get streamed --stream"));
+        assertEquals(
+                1,
+                member.run("get --prefix streamed/ --stream --order descend", "")
+                        .exitCode());
+        member.ok("del --prefix streamed/");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             put bad v -w table        | 4   | table not supported as output format

@@ -3,6 +3,7 @@ package io.muster.etcdctl.v3;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.etcdctl.v3.Printer.Format;
+import io.muster.grpc.client.V3Channel;
 import io.muster.grpc.v3.CompactionRequest;
 import io.muster.grpc.v3.CompactionResponse;
 import io.muster.grpc.v3.DeleteRangeRequest;
@@ -10,9 +11,12 @@ import io.muster.grpc.v3.DeleteRangeResponse;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.RangeStreamResponse;
 import io.muster.grpc.v3.ResponseOp;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
+import java.time.Duration;
+import java.util.function.Consumer;
 
 /// `get`, `put`, `del`, `txn` and `compaction`.
 final class KvCommands {
@@ -29,13 +33,37 @@ final class KvCommands {
         if (valueOnly && out.format() != Format.SIMPLE) {
             throw Invocation.usage("print-value-only is only for `--write-out=simple`");
         }
-        RangeResponse response = run.client().call(request, RangeResponse.class);
-        if (valueOnly) {
-            response.getKvsList().forEach(kv -> out.bytes(kv.getValue()));
+        Consumer<RangeResponse> printer = valueOnly
+                ? response -> response.getKvsList().forEach(kv -> out.bytes(kv.getValue()))
+                : response -> print(out, response);
+        if (run.line().isSet(KvFlags.STREAM)) {
+            stream(run, request, printer);
         } else {
-            print(out, response);
+            printer.accept(run.client().call(request, RangeResponse.class));
         }
         return ExitCode.OK;
+    }
+
+    // The other formats begin with the header, which comes last. The command timeout applies to each chunk.
+    private static void stream(Invocation run, RangeRequest request, Consumer<RangeResponse> printer)
+            throws CommandFailure, CallFailure, InterruptedException {
+        Printer out = run.printer();
+        Duration timeout = run.options().commandTimeout();
+        RangeResponse.Builder merged = RangeResponse.newBuilder();
+        try (V3Stream<RangeStreamResponse> chunks = run.client().open(request, RangeStreamResponse.class)) {
+            for (RangeStreamResponse chunk = chunks.next(timeout); chunk != null; chunk = chunks.next(timeout)) {
+                merged.mergeFrom(chunk.getRangeResponse());
+                if (out.format() == Format.SIMPLE) {
+                    printer.accept(merged.build());
+                    out.flush();
+                    merged.clearKvs();
+                }
+            }
+        }
+        if (!merged.hasHeader()) {
+            throw CallFailure.of(new V3Channel.Reply.Status("INTERNAL", "the stream ended before its last chunk"));
+        }
+        printer.accept(merged.build());
     }
 
     static ExitCode put(Invocation run) throws CommandFailure, CallFailure, InterruptedException {

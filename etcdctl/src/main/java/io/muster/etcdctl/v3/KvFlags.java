@@ -16,6 +16,7 @@ final class KvFlags {
     static final Flag KEYS_ONLY = Flag.toggle("keys-only", "omit the values");
     static final Flag COUNT_ONLY = Flag.toggle("count-only", "only count the keys; needs -w fields");
     static final Flag VALUE_ONLY = Flag.toggle("print-value-only", "omit the keys; needs -w simple");
+    static final Flag STREAM = Flag.toggle("stream", "read with RangeStream, which has no limit of size");
     static final Flag MIN_CREATE = Flag.number("min-create-rev", "only keys created at or after this revision");
     static final Flag MAX_CREATE = Flag.number("max-create-rev", "only keys created at or before this revision");
     static final Flag MIN_MOD = Flag.number("min-mod-rev", "only keys last changed at or after this revision");
@@ -40,7 +41,8 @@ final class KvFlags {
             MIN_CREATE,
             MAX_CREATE,
             MIN_MOD,
-            MAX_MOD);
+            MAX_MOD,
+            STREAM);
     static final List<Flag> PUT = List.of(LEASE, PREV_KV, IGNORE_VALUE, IGNORE_LEASE);
     static final List<Flag> DEL =
             List.of(PREFIX, FROM_KEY, PREV_KV, Flag.toggle("range", "confirm that a range_end is meant; optional"));

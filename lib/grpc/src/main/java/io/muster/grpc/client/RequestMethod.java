@@ -38,6 +38,7 @@ import io.muster.grpc.v3.MemberUpdateResponse;
 import io.muster.grpc.v3.MoveLeaderResponse;
 import io.muster.grpc.v3.PutResponse;
 import io.muster.grpc.v3.RangeResponse;
+import io.muster.grpc.v3.RangeStreamResponse;
 import io.muster.grpc.v3.SnapshotResponse;
 import io.muster.grpc.v3.StatusResponse;
 import io.muster.grpc.v3.TxnResponse;
@@ -49,6 +50,13 @@ import io.muster.grpc.v3.WatchResponse;
 /// @param response an instance of the response type
 /// @param streamsRequests whether further requests may follow the first
 record RequestMethod(String path, Message response, boolean streamsRequests) {
+    /// The method for a stream of responses.
+    static RequestMethod ofStream(Message request) {
+        return request.getClass().getSimpleName().equals("RangeRequest")
+                ? single("KV/RangeStream", RangeStreamResponse.getDefaultInstance())
+                : of(request);
+    }
+
     static RequestMethod of(Message request) {
         String name = request.getClass().getSimpleName();
         return switch (name) {

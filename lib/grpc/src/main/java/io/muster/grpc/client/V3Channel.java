@@ -136,7 +136,7 @@ public final class V3Channel implements AutoCloseable {
         return open(request, defaults());
     }
 
-    /// The same with other settings, and also for the Snapshot stream.
+    /// The same with other settings, and also for Snapshot and RangeStream.
     public Call open(Message request, Options options) throws InterruptedException {
         return begin(request, options, false, Deadline.in(options.timeout()));
     }
@@ -155,7 +155,7 @@ public final class V3Channel implements AutoCloseable {
 
     private OutgoingCall begin(Message request, Options options, boolean unary, Deadline end)
             throws InterruptedException {
-        RequestMethod method = RequestMethod.of(request);
+        RequestMethod method = unary ? RequestMethod.of(request) : RequestMethod.ofStream(request);
         CallMultiplexer connection = connection();
         OutgoingCall call = new OutgoingCall(connection, method.response(), options.timeout());
         connection.begin(call, headers(method, options, unary), end);
