@@ -55,6 +55,7 @@ final class Database implements Backend {
     private final RocksSettings settings;
     private final Map<Table, ColumnFamilyHandle> families = new EnumMap<>(Table.class);
     private final Map<Table, Integer> familyIds = new EnumMap<>(Table.class);
+    private final Map<Table, Tombstones> tombstones = new EnumMap<>(Table.class);
     private final Guard guard;
     private final AtomicBoolean cancelled;
     private final boolean writing;
@@ -68,6 +69,10 @@ final class Database implements Backend {
             ColumnFamilyHandle family = handle.next();
             families.put(table, family);
             familyIds.put(table, family.getID());
+        }
+        // Clients delete ranges of these tables, and scan them afterwards.
+        for (Table table : List.of(Table.LATEST, Table.LEASES)) {
+            tombstones.put(table, new Tombstones(table, this::newView));
         }
         this.writing = mode.writes();
         this.cancelled = new AtomicBoolean(!writing);
@@ -122,21 +127,29 @@ final class Database implements Backend {
 
     @Override
     public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
-        return scan(guard, null, table, from, to);
+        Tombstones runs = tombstones.get(table);
+        return runs == null
+                ? open(guard, null, table, from, to, /* limited= */ false)
+                : new SkippingCursor(runs, newView(), /* ownsSource= */ true, from, to);
     }
 
     @Override
     public View view() {
-        return guard.call(SnapshotView::new);
+        return newView();
     }
 
     @Override
     public void write(List<Mutation> mutations) {
-        guard.run(() -> {
-            try (WriteBatch batch = new WriteBatch(BatchBytes.of(mutations, this::familyId))) {
-                db.write(settings.write, batch);
-            }
-        });
+        tombstones.values().forEach(runs -> runs.beforeWrite(mutations));
+        try {
+            guard.run(() -> {
+                try (WriteBatch batch = new WriteBatch(BatchBytes.of(mutations, this::familyId))) {
+                    db.write(settings.write, batch);
+                }
+            });
+        } finally {
+            tombstones.values().forEach(runs -> runs.afterWrite(mutations));
+        }
     }
 
     @Override
@@ -264,9 +277,17 @@ final class Database implements Backend {
         return Objects.requireNonNull(familyIds.get(table));
     }
 
-    private Cursor scan(Guard owner, @Nullable Snapshot snapshot, Table table, byte[] from, byte @Nullable [] to) {
+    private SnapshotView newView() {
+        return guard.call(SnapshotView::new);
+    }
+
+    private RocksCursor open(
+            Guard owner, @Nullable Snapshot snapshot, Table table, byte[] from, byte @Nullable [] to, boolean limited) {
         return owner.call(() -> {
             ReadOptions options = new ReadOptions().setSnapshot(snapshot);
+            if (limited) {
+                options.setMaxSkippableInternalKeys(Tombstones.LONG_RUN);
+            }
             // Without the bound, RocksDB would step over all deleted rows after the range.
             Slice end = to == null ? null : new Slice(to);
             if (end != null) {
@@ -280,12 +301,13 @@ final class Database implements Backend {
                     end.close();
                 }
             });
-            return new RocksCursor(rows, rowsGuard, from);
+            return new RocksCursor(rows, rowsGuard, from, limited);
         });
     }
 
-    private final class SnapshotView implements View {
+    private final class SnapshotView implements View, Tombstones.Source {
         private final Snapshot snapshot = db.getSnapshot();
+        private final long sequence = snapshot.getSequenceNumber();
         private final ReadOptions options = new ReadOptions().setSnapshot(snapshot);
         private final Guard viewGuard = guard.child(() -> {
             options.close();
@@ -299,7 +321,20 @@ final class Database implements Backend {
 
         @Override
         public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
-            return Database.this.scan(viewGuard, snapshot, table, from, to);
+            Tombstones runs = tombstones.get(table);
+            return runs == null
+                    ? open(table, from, to, /* limited= */ false)
+                    : new SkippingCursor(runs, this, /* ownsSource= */ false, from, to);
+        }
+
+        @Override
+        public RocksCursor open(Table table, byte[] from, byte @Nullable [] to, boolean limited) {
+            return Database.this.open(viewGuard, snapshot, table, from, to, limited);
+        }
+
+        @Override
+        public long sequence() {
+            return sequence;
         }
 
         @Override
