@@ -4,11 +4,12 @@ import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// The changed rows of one log entry. Those of the current command can be discarded.
 final class EntryChanges {
+    // A command that has needed one part continues in smaller ones, which the garbage collector need not promote.
+    private static final int LATER_PARTS = 16;
+
     private final UndoLog undo;
     private final long maxBytes;
     private final Overlay kept;
@@ -33,23 +34,23 @@ final class EntryChanges {
 
     /// Moves the changes to the backend if they take too much heap. No cursor may be open.
     void spill() {
-        if (kept.bytes() + command.bytes() <= maxBytes) {
+        if (kept.bytes() + command.bytes() <= (savepoint < 0 ? maxBytes : maxBytes / LATER_PARTS)) {
             return;
         }
         if (kept.bytes() > 0) {
-            undo.writePart(kept.mutations());
-            kept.clear();
+            undo.writePart(kept);
         }
         if (savepoint < 0) {
             savepoint = undo.parts();
         }
-        undo.writePart(takeCommand());
+        addedLeaseBytes += command.growth(Table.LEASES);
+        undo.writePart(command);
     }
 
     /// Ends a command that succeeded, and returns by how much it grew `LEASES`.
     long keep() {
-        takeCommand().forEach(kept::add);
-        long added = addedLeaseBytes;
+        long added = addedLeaseBytes + command.growth(Table.LEASES);
+        command.moveTo(kept);
         addedLeaseBytes = 0;
         savepoint = -1;
         return added;
@@ -68,21 +69,5 @@ final class EntryChanges {
     void commit(Mutation last) {
         kept.add(last);
         undo.commit(kept.mutations());
-    }
-
-    private List<Mutation> takeCommand() {
-        List<Mutation> mutations = command.mutations();
-        command.clear();
-        for (Mutation mutation : mutations) {
-            if (mutation.table() == Table.LEASES) {
-                byte[] key = mutation.key();
-                addedLeaseBytes += size(key, mutation.value()) - size(key, kept.get(Table.LEASES, key));
-            }
-        }
-        return mutations;
-    }
-
-    private static long size(byte[] key, byte @Nullable [] value) {
-        return value == null ? 0 : (long) key.length + value.length;
     }
 }

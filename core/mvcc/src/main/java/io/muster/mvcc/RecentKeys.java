@@ -18,6 +18,7 @@ final class RecentKeys implements TableReader {
     private static final long MAX_BYTES = HeapShare.RECENT_KEYS.bytes();
     private static final int USUAL_KEY_ROW_BYTES = 64;
     private static final int USUAL_VALUE_ROW_BYTES = 192;
+    private static final int MAX_ROWS_WITH_DELETIONS = 1000;
 
     private final Backend backend;
 
@@ -44,8 +45,14 @@ final class RecentKeys implements TableReader {
         backend.write(mutations);
         synchronized (this) {
             writes++;
+            // The keys of a large delete would push out the rows that are in use.
+            boolean keepsDeletions = mutations.size() <= MAX_ROWS_WITH_DELETIONS;
             for (Mutation mutation : mutations) {
-                remember(writes, mutation.table(), mutation.key(), mutation.value());
+                if (keepsDeletions
+                        || mutation.value() != null
+                        || cached(writes, mutation.table(), mutation.key()) != null) {
+                    remember(writes, mutation.table(), mutation.key(), mutation.value());
+                }
             }
         }
     }

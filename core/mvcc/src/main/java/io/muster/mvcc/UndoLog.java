@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /// Lets an entry whose changes do not fit the heap be written in parts. Each part is written together with a row of
 /// `META` that holds what it replaced. The entry's last write deletes these rows; after a crash they are rolled back.
@@ -19,6 +20,9 @@ final class UndoLog {
     /// A table is stored as its position in this list.
     private static final List<Table> TABLES =
             List.of(Table.META, Table.LATEST, Table.VERSIONS, Table.VALUES, Table.REVISIONS, Table.LEASES, Table.AUTH);
+
+    /// Commands only add rows to these.
+    private static final Set<Table> APPENDED = Set.of(Table.VERSIONS, Table.VALUES, Table.REVISIONS);
 
     private final RecentKeys tables;
     private int parts;
@@ -37,18 +41,11 @@ final class UndoLog {
         return parts;
     }
 
-    void writePart(List<Mutation> mutations) {
-        List<Mutation> inverse = new ArrayList<>();
-        for (Mutation mutation : mutations) {
-            byte[] old =
-                    switch (mutation.table()) {
-                        case VERSIONS, VALUES, REVISIONS -> null; // commands only add rows to these
-                        case META, LATEST, LEASES, AUTH -> tables.get(mutation.table(), mutation.key());
-                    };
-            inverse.add(new Mutation(mutation.table(), mutation.key(), old));
-        }
-        List<Mutation> write = new ArrayList<>(mutations);
-        write.add(new Mutation(Table.META, key(parts), encode(inverse)));
+    /// Writes and clears changes whose base has the rows of the backend.
+    void writePart(Overlay changes) {
+        List<Mutation> write = changes.mutations();
+        write.add(new Mutation(Table.META, key(parts), encode(changes.inverse(APPENDED))));
+        changes.clear();
         tables.write(write);
         parts++;
     }

@@ -3,15 +3,21 @@ package io.muster.mvcc;
 import static io.muster.mvcc.KvRequests.bytes;
 import static io.muster.mvcc.KvRequests.compact;
 import static io.muster.mvcc.KvRequests.delete;
+import static io.muster.mvcc.KvRequests.grant;
 import static io.muster.mvcc.KvRequests.ok;
 import static io.muster.mvcc.KvRequests.put;
 import static io.muster.mvcc.KvRequests.range;
+import static io.muster.mvcc.KvRequests.revoke;
+import static io.muster.mvcc.KvRequests.txn;
 import static io.muster.mvcc.StoreAssertions.assertBelow;
 import static io.muster.mvcc.StoreAssertions.assertBetween;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Message;
+import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeRequest.SortOrder;
 import io.muster.grpc.v3.RangeRequest.SortTarget;
@@ -21,6 +27,7 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Table;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -168,6 +175,37 @@ class StoreCostTest {
                 driver.range(
                         range("k", "l"), bytes -> asked.addAndGet(bytes) > 500_000 ? V3Error.TOO_MANY_REQUESTS : null));
         assertEquals(0, backend.valueGets);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void largeDeleteReadsEachRowOnceAndCachesNone(boolean revokes) {
+        int keys = 5000;
+        Message.Builder[] puts = new Message.Builder[keys];
+        Arrays.setAll(puts, i -> put("k" + i, "").setLease(1));
+        driver.apply(grant(1), txn(puts), put("used", ""));
+        var restarted = new MvccStore(backend, 2 << 20);
+        backend.reset();
+
+        new StoreDriver(restarted).apply(revokes ? revoke(1) : delete("k", "l"));
+
+        assertTrue(backend.writes > 1, "it is written in parts");
+        assertBelow(20, backend.gets);
+        assertBelow((revokes ? 2 : 1) * keys + 20, backend.steps);
+        assertEquals(1, restarted.state().keys());
+        assertNull(restarted.cachedRange(range("k1", "").build(), Identity.getDefaultInstance()));
+    }
+
+    @Test
+    void revocationDoesNotScanTheKeysBetweenItsOwn() {
+        driver.fill("k", KEYS, "");
+        Message.Builder[] puts = new Message.Builder[50];
+        Arrays.setAll(puts, i -> put("k%05d".formatted(i < 10 ? i : 40 * i), "").setLease(1));
+        driver.apply(grant(1), txn(puts));
+        backend.reset();
+        driver.apply(revoke(1));
+        assertEquals(KEYS - 50, driver.store.state().keys());
+        assertBelow(200, backend.steps);
     }
 
     @Test

@@ -6,16 +6,30 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Changes that are not written yet, on top of a reader. Reads see them. For one thread.
 public final class Overlay implements TableReader {
-    private static final int ROW_OVERHEAD = 112;
+    private static final int ROW_OVERHEAD = 136;
+    private static final byte[] UNKNOWN = new byte[0];
 
     private final TableReader base;
-    private final Map<Table, NavigableMap<byte[], Mutation>> pending = new EnumMap<>(Table.class);
+    private final Map<Table, NavigableMap<byte[], Row>> pending = new EnumMap<>(Table.class);
     private long bytes;
+
+    private static final class Row {
+        Mutation change;
+
+        /// The base's value, or `UNKNOWN`.
+        final byte @Nullable [] replaced;
+
+        Row(Mutation change, byte @Nullable [] replaced) {
+            this.change = change;
+            this.replaced = replaced;
+        }
+    }
 
     public Overlay(TableReader base) {
         this.base = base;
@@ -30,7 +44,17 @@ public final class Overlay implements TableReader {
     }
 
     public void add(Mutation mutation) {
-        rows(mutation.table()).put(mutation.key(), mutation);
+        replace(mutation, UNKNOWN);
+    }
+
+    /// Like [#add], for a caller that knows the row. That saves [#growth] and [#inverse] a lookup.
+    ///
+    /// @param current what [#get] would return
+    public void replace(Mutation mutation, byte @Nullable [] current) {
+        Row earlier = rows(mutation.table()).putIfAbsent(mutation.key(), new Row(mutation, current));
+        if (earlier != null) {
+            earlier.change = mutation;
+        }
         byte[] value = mutation.value();
         bytes += (long) ROW_OVERHEAD + mutation.key().length + (value == null ? 0 : value.length);
     }
@@ -49,14 +73,41 @@ public final class Overlay implements TableReader {
     /// The last change of each row.
     public List<Mutation> mutations() {
         List<Mutation> all = new ArrayList<>();
-        pending.values().forEach(rows -> all.addAll(rows.values()));
+        pending.values().forEach(rows -> rows.values().forEach(row -> all.add(row.change)));
         return all;
+    }
+
+    /// The mutations that would undo the changes once they are written.
+    ///
+    /// @param appended the tables whose changed rows are all new
+    public List<Mutation> inverse(Set<Table> appended) {
+        List<Mutation> all = new ArrayList<>();
+        pending.forEach((table, rows) -> {
+            boolean isNew = appended.contains(table);
+            rows.forEach((key, row) -> all.add(new Mutation(table, key, isNew ? null : replaced(row))));
+        });
+        return all;
+    }
+
+    /// By how many bytes of keys and values the changes grow a table.
+    public long growth(Table table) {
+        long growth = 0;
+        for (Row row : rows(table).values()) {
+            growth += size(row.change.key(), row.change.value()) - size(row.change.key(), replaced(row));
+        }
+        return growth;
+    }
+
+    /// Moves the changes to the overlay that is the base. No cursor may be open.
+    public void moveTo(Overlay lower) {
+        pending.values().forEach(rows -> rows.values().forEach(row -> lower.replace(row.change, row.replaced)));
+        clear();
     }
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
-        Mutation change = rows(table).get(key);
-        return change == null ? base.get(table, key) : change.value();
+        Row row = rows(table).get(key);
+        return row == null ? base.get(table, key) : row.change.value();
     }
 
     /// Rows before the cursor's position, and its current row, may be changed while it is open.
@@ -65,13 +116,21 @@ public final class Overlay implements TableReader {
         return new Merged(base.scan(table, from, to), rows(table), from, to);
     }
 
-    private NavigableMap<byte[], Mutation> rows(Table table) {
+    private byte @Nullable [] replaced(Row row) {
+        return row.replaced == UNKNOWN ? base.get(row.change.table(), row.change.key()) : row.replaced;
+    }
+
+    private static long size(byte[] key, byte @Nullable [] value) {
+        return value == null ? 0 : (long) key.length + value.length;
+    }
+
+    private NavigableMap<byte[], Row> rows(Table table) {
         return pending.computeIfAbsent(table, _ -> new TreeMap<>(Arrays::compareUnsigned));
     }
 
     private static final class Merged implements Cursor {
         private final Cursor stored;
-        private final NavigableMap<byte[], Mutation> changes;
+        private final NavigableMap<byte[], Row> changes;
         private final byte @Nullable [] to;
         private byte[] key;
         private boolean inclusive = true;
@@ -79,7 +138,7 @@ public final class Overlay implements TableReader {
         private byte @Nullable [] storedKey;
         private byte @Nullable [] changedValue;
 
-        Merged(Cursor stored, NavigableMap<byte[], Mutation> changes, byte[] from, byte @Nullable [] to) {
+        Merged(Cursor stored, NavigableMap<byte[], Row> changes, byte[] from, byte @Nullable [] to) {
             this.stored = stored;
             this.changes = changes;
             this.key = from;
@@ -143,7 +202,7 @@ public final class Overlay implements TableReader {
             var entry = inclusive ? changes.ceilingEntry(key) : changes.higherEntry(key);
             return entry == null || (to != null && Arrays.compareUnsigned(entry.getKey(), to) >= 0)
                     ? null
-                    : entry.getValue();
+                    : entry.getValue().change;
         }
     }
 }

@@ -12,6 +12,7 @@ import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Cursor;
+import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.lease.Leases;
@@ -130,13 +131,10 @@ public final class KeyWriter {
                 response.setDeleted(changes - first).setHeader(keys.header()).build());
     }
 
-    /// Deletes those of the keys that exist.
+    /// Deletes those of the keys that exist. They must be ascending.
     public void delete(List<ByteString> names) {
-        for (ByteString key : names) {
-            Version before = keys.newest(key);
-            if (before != null) {
-                change(key, before, null, new byte[0]);
-            }
+        for (Version before : keys.newest(names)) {
+            change(before.key(), before, null, new byte[0]);
         }
     }
 
@@ -193,16 +191,13 @@ public final class KeyWriter {
         Version after = change.after();
         byte[] row = change.row();
         tables.put(Table.REVISIONS, RowKeys.change(change.revision(), change.sub()), row);
-        if (before != null) {
-            tables.put(Table.VERSIONS, RowKeys.version(key, change.revision(), change.sub()), before.row());
+        byte[] ended = before == null ? null : before.row();
+        if (ended != null) {
+            tables.put(Table.VERSIONS, RowKeys.version(key, change.revision(), change.sub()), ended);
         }
-        if (after == null) {
-            tables.delete(Table.LATEST, key.toByteArray());
-        } else {
-            tables.put(Table.LATEST, key.toByteArray(), after.row());
-            if (value.length > 0) {
-                tables.put(Table.VALUES, RowKeys.value(after), value);
-            }
+        tables.replace(new Mutation(Table.LATEST, key.toByteArray(), after == null ? null : after.row()), ended);
+        if (after != null && value.length > 0) {
+            tables.put(Table.VALUES, RowKeys.value(after), value);
         }
         moveLease(tables, key, before == null ? 0 : before.lease(), after == null ? 0 : after.lease());
         var checksum = new CRC32C();

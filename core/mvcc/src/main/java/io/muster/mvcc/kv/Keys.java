@@ -11,10 +11,17 @@ import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Reads versions, values and changes from tables in the state that `totals` describes.
 public record Keys(TableReader tables, Totals totals) {
+    // A lookup costs about as much as this many steps of a cursor.
+    private static final int STEPS_PER_LOOKUP = 4;
+    // Fewer keys are not worth a cursor, and may be cached.
+    private static final int MIN_SCANNED_KEYS = 32;
+
     /// A header with the newest revision.
     public ResponseHeader header() {
         return ResponseHeader.newBuilder().setRevision(totals.revision()).build();
@@ -24,6 +31,30 @@ public record Keys(TableReader tables, Totals totals) {
     Version newest(ByteString key) {
         byte[] row = tables.get(Table.LATEST, key.toByteArray());
         return row == null ? null : Version.read(key, row);
+    }
+
+    /// The versions of those of the ascending keys that exist. It scans for as long as they are close together.
+    List<Version> newest(List<ByteString> names) {
+        List<Version> found = new ArrayList<>(names.size());
+        if (names.size() >= MIN_SCANNED_KEYS) {
+            try (KeyCursor rows = scan(new KeyRange(names.getFirst(), names.getLast()), totals.revision())) {
+                for (int steps = 0;
+                        steps < MIN_SCANNED_KEYS + STEPS_PER_LOOKUP * found.size() && rows.next();
+                        steps++) {
+                    Version version = rows.version();
+                    if (version.key().equals(names.get(found.size()))) {
+                        found.add(version);
+                    }
+                }
+            }
+        }
+        for (ByteString key : names.subList(found.size(), names.size())) {
+            Version version = newest(key);
+            if (version != null) {
+                found.add(version);
+            }
+        }
+        return found;
     }
 
     @Nullable

@@ -16,6 +16,7 @@ import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.DamagedStoreException;
+import io.muster.mvcc.backend.Mutation;
 import io.muster.mvcc.backend.Overlay;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
@@ -108,12 +109,14 @@ public final class Leases {
         return row.length > 0 && row[0] == KEYS;
     }
 
+    /// Attaches a key that does not have this lease.
     public static void attach(Overlay tables, long id, ByteString key) {
-        tables.put(Table.LEASES, keyRow(id, key), NOTHING);
+        tables.replace(new Mutation(Table.LEASES, keyRow(id, key), NOTHING), null);
     }
 
+    /// Detaches a key that has this lease.
     public static void detach(Overlay tables, long id, ByteString key) {
-        tables.delete(Table.LEASES, keyRow(id, key));
+        tables.replace(new Mutation(Table.LEASES, keyRow(id, key), null), NOTHING);
     }
 
     /// Applies a command.
