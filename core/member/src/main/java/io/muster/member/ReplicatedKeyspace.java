@@ -21,7 +21,6 @@ import io.muster.keyspace.store.Survey;
 import io.muster.keyspace.wire.EntryCodec;
 import io.muster.member.health.DiskSpaceWatch;
 import io.muster.member.health.MemoryWatch;
-import io.muster.member.queue.LargeWrites;
 import io.muster.member.queue.RaftFailures;
 import io.muster.member.queue.ReadQueue;
 import io.muster.member.queue.WriteBatch;
@@ -41,7 +40,6 @@ final class ReplicatedKeyspace implements Keyspace {
     private final LogClock clock;
     private final Outbox outbox;
     private final WriteQueue writes;
-    private final LargeWrites commands;
     private final ReadQueue reads;
     private @Nullable RaftEngine engine;
     private long leaderId;
@@ -68,7 +66,6 @@ final class ReplicatedKeyspace implements Keyspace {
         this.clock = clock;
         this.outbox = outbox;
         this.writes = new WriteQueue(new BatchCourier(), patienceNanos, electionNanos, scheduler);
-        this.commands = new LargeWrites(writes::submit, patienceNanos, scheduler);
         this.reads = new ReadQueue(new QuestionCourier(), this::read, patienceNanos, electionNanos, scheduler);
     }
 
@@ -103,7 +100,7 @@ final class ReplicatedKeyspace implements Keyspace {
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
-        return commands.submit(command);
+        return writes.submit(command);
     }
 
     /// Proposes a v3 command at cluster version 3. One that adds no data is also accepted while memory or disk space is
@@ -113,7 +110,7 @@ final class ReplicatedKeyspace implements Keyspace {
         if (adds && refusal == null && memory != null) {
             refusal = memory.refusal();
         }
-        return refusal == null ? commands.submit(command) : CompletableFuture.completedFuture(refusal);
+        return refusal == null ? writes.submit(command) : CompletableFuture.completedFuture(refusal);
     }
 
     @Override
@@ -293,7 +290,7 @@ final class ReplicatedKeyspace implements Keyspace {
         public void send(WriteBatch waiting) {
             long number = waiting.number();
             RaftStatus status = engine().status();
-            List<Command> commands = List.copyOf(waiting.commands());
+            List<Command> commands = waiting.commands();
             if (status.role() == MemberRole.LEADER) {
                 engine().propose(Operation.Batch.of(self, number, commands), () -> refused(number));
             } else {

@@ -2,8 +2,8 @@
 /// members.
 ///
 /// - **Writes** share log entries: a lone client pays nothing, and a crowd shares one entry, one frame and
-///   one fsync (`WriteQueue`). Large values go one after the other (`LargeWrites`). An unknown outcome is
-///   error 300 and is never retried here (`RaftFailures`).
+///   one fsync (`WriteQueue`). Writes of different sizes share the bytes in flight (`WriteLanes`). An unknown
+///   outcome is error 300 and is never retried here (`RaftFailures`).
 /// - **Reads** with `quorum=true` share one round of the leader's heartbeats (`ReadQueue`). Local reads take
 ///   the root of the tree without a lock.
 /// - **Members** change in the store first, alike on every member. `Reconfiguration` then brings the engine's

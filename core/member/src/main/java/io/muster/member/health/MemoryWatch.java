@@ -11,7 +11,6 @@ import io.muster.keyspace.Command;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.access.AccessChange;
-import io.muster.member.queue.LargeWrites;
 import io.muster.member.queue.WriteQueue;
 import java.time.Duration;
 import java.util.Map;
@@ -49,6 +48,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     private static final long COLLECT_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
     private static final long IDLE_PAUSE_NANOS = Duration.ofMinutes(1).toNanos();
 
+    private static final int LARGE_VALUE_BYTES = 256 << 10;
     // A collection for large values runs once there are this many bytes of them, and they are at least this
     // part of the heap. These collections take at most the last part of the time.
     private static final long LARGE_BYTES_SINCE = 256 << 20;
@@ -131,7 +131,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
 
     /// Counts the bytes of an applied log entry.
     public void applied(int bytes) {
-        if (bytes >= LargeWrites.LEAST_BYTES) {
+        if (bytes >= LARGE_VALUE_BYTES) {
             largeSince.addAndGet(bytes);
         }
     }

@@ -2,93 +2,71 @@ package io.muster.member.queue;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
-/// The commands that share a log entry, with the futures of their outcomes.
+/// The writes that share a log entry.
 public final class WriteBatch {
     private final long number;
-    private long bornNanos;
-    private final List<Command> commands = new ArrayList<>();
-    private final List<CompletableFuture<CommandOutcome>> futures = new ArrayList<>();
-    private int bytes;
+    private final List<Write> writes;
+    private final long timeoutStartNanos;
     private long sentNanos;
-    private boolean inFlight;
-    private boolean onlyV3 = true;
+    private boolean holdsSlot;
+    private boolean inWindow = true;
 
-    WriteBatch(long number, long bornNanos) {
+    WriteBatch(long number, List<Write> writes, long timeoutStartNanos) {
         this.number = number;
-        this.bornNanos = bornNanos;
+        this.writes = writes;
+        this.timeoutStartNanos = timeoutStartNanos;
     }
 
-    CompletableFuture<CommandOutcome> add(Command command, int size, long nowNanos) {
-        if (commands.isEmpty()) {
-            // The batch's age counts from its first command, not from its creation.
-            bornNanos = nowNanos;
-        }
-        CompletableFuture<CommandOutcome> future = new CompletableFuture<>();
-        commands.add(command);
-        futures.add(future);
-        bytes += size;
-        onlyV3 &= command instanceof Command.V3;
-        return future;
-    }
-
-    void sent(long nowNanos) {
+    /// @param inSlot whether it takes one of the slots for batches that are not full
+    void sent(long nowNanos, boolean inSlot) {
         sentNanos = nowNanos;
-        inFlight = true;
+        holdsSlot = inSlot;
     }
 
-    /// Ends the batch's time in flight, so that it delays no other batch. It may still be applied. Returns
-    /// false when it was not in flight.
-    boolean land() {
-        boolean was = inFlight;
-        inFlight = false;
+    /// Returns false when it held no slot.
+    boolean leaveSlot() {
+        boolean held = holdsSlot;
+        holdsSlot = false;
+        return held;
+    }
+
+    /// Returns false when its bytes have left the window before.
+    boolean leaveWindow() {
+        boolean was = inWindow;
+        inWindow = false;
         return was;
     }
 
     /// Completes all futures. Their continuations run within this call.
     void complete(List<CommandOutcome> outcomes) {
-        for (int i = 0; i < futures.size(); i++) {
-            futures.get(i).complete(outcomes.get(i));
+        for (int i = 0; i < writes.size(); i++) {
+            writes.get(i).outcome().complete(outcomes.get(i));
         }
-    }
-
-    void fail(CommandOutcome failure) {
-        futures.forEach(future -> future.complete(failure));
     }
 
     public long number() {
         return number;
     }
 
-    long bornNanos() {
-        return bornNanos;
+    long timeoutStartNanos() {
+        return timeoutStartNanos;
     }
 
     long sentNanos() {
         return sentNanos;
     }
 
-    boolean isInFlight() {
-        return inFlight;
+    List<Write> writes() {
+        return writes;
     }
 
     public List<Command> commands() {
-        return commands;
-    }
-
-    boolean isOnlyV3() {
-        return onlyV3;
-    }
-
-    boolean isEmpty() {
-        return commands.isEmpty();
-    }
-
-    /// The approximate size.
-    int bytes() {
-        return bytes;
+        Command[] commands = new Command[writes.size()];
+        for (int i = 0; i < commands.length; i++) {
+            commands[i] = writes.get(i).command();
+        }
+        return List.of(commands);
     }
 }

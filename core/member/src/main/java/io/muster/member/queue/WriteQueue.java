@@ -1,13 +1,12 @@
 package io.muster.member.queue;
 
-import io.muster.common.os.HeapShare;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.V3Outcome;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -20,19 +19,19 @@ import org.jspecify.annotations.Nullable;
 
 /// The queue that puts the commands of this member's clients into batches and sends the batches to the log.
 ///
-/// A batch leaves as soon as few enough others are in flight, never because of a timer. So a single client
-/// does not wait, and many clients fill the next batch while the earlier ones are being committed. A
-/// batch's outcome comes from applying it on this member, whichever member proposed it. A command without
-/// an outcome in time fails. Its batch is sent again only when the log certainly does not contain it.
+/// A batch leaves as soon as little enough is in flight, never because of a timer. So a single client does not wait,
+/// and many clients fill the next batch while the earlier ones are being committed. [WriteLanes] shares the bytes in
+/// flight between writes of different sizes. A batch's outcome comes from applying it on this member, whichever member
+/// proposed it. A command without an outcome in time fails. Its batch is sent again only when the log certainly does
+/// not contain it.
 public final class WriteQueue {
     private static final int BATCH_BYTES = 64 << 10;
-    private static final int BATCHES_IN_FLIGHT = 2;
-    /// In flight or waiting for the v3 store. Further v3 commands would only wait behind them, in many small entries
-    /// with an fsync each, which takes CPU time from a store that is already behind.
+    /// For batches in flight that left before they were full.
+    private static final int SLOTS = 2;
+    /// Such batches, in flight or waiting for the v3 store. Further v3 commands would only wait behind them, in many
+    /// small entries with an fsync each, which takes CPU time from a store that is already behind.
     private static final int UNAPPLIED_V3_BATCHES = 3;
 
-    private static final int FULL_BATCHES_IN_FLIGHT = 64;
-    private static final long WAITING_BYTES_MAX = HeapShare.QUEUED_WRITES.bytes();
     private static final int COMMAND_OVERHEAD = 32;
 
     /// The sender of batches to the leader.
@@ -48,100 +47,90 @@ public final class WriteQueue {
     private final Courier courier;
     private final long patienceNanos;
     private final long electionNanos;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Deque<WriteBatch> full = new ArrayDeque<>();
-    private final Map<Long, WriteBatch> sent = new HashMap<>();
-    private WriteBatch open;
     private final Scheduler scheduler;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final WriteLanes lanes;
+    private final Deque<WriteBatch> toRepeat = new ArrayDeque<>();
+    private final Map<Long, WriteBatch> sent = new HashMap<>();
     private long nextNumber;
-    private long waitingBytes;
-    private int inFlight;
-    private long v3Committed;
-    private long v3Applied;
+    private int usedSlots;
+    private int awaitingV3Store;
     private long failed;
     private boolean paused;
-    private @Nullable Failure closed;
+    private boolean closed;
 
-    /// @param patienceNanos how long a command waits for its outcome
-    /// @param electionNanos how long a batch in flight can delay other batches
+    /// @param patienceNanos how long a command waits for its outcome, apart from the wait for its turn
+    /// @param electionNanos how long a batch holds its slot at most
     public WriteQueue(Courier courier, long patienceNanos, long electionNanos, Scheduler scheduler) {
         this.courier = courier;
         this.patienceNanos = patienceNanos;
         this.electionNanos = electionNanos;
         this.scheduler = scheduler;
+        this.lanes = new WriteLanes(patienceNanos, scheduler.nanoTime());
         // A random start tells apart late responses to a former process.
         this.nextNumber = scheduler.random() >>> 1;
-        this.open = newBatch();
     }
 
     public CompletableFuture<CommandOutcome> submit(Command command) {
-        int size = COMMAND_OVERHEAD + sizeOf(command);
-        CompletableFuture<CommandOutcome> future;
+        Write write =
+                new Write(command, COMMAND_OVERHEAD + sizeOf(command), scheduler.nanoTime(), new CompletableFuture<>());
         WriteBatch ready;
         lock.lock();
         try {
-            if (closed != null) {
-                return CompletableFuture.completedFuture(closed);
-            }
-            if (waitingBytes > 0 && waitingBytes + size > WAITING_BYTES_MAX) {
-                return CompletableFuture.completedFuture(RaftFailures.TOO_MANY_REQUESTS);
-            }
-            waitingBytes += size;
-            future = open.add(command, size, scheduler.nanoTime());
-            if (open.bytes() >= BATCH_BYTES) {
-                full.add(open);
-                open = newBatch();
+            if (closed || !lanes.add(write)) {
+                return CompletableFuture.completedFuture(
+                        closed ? RaftFailures.STOPPED : RaftFailures.TOO_MANY_REQUESTS);
             }
             ready = takeReady();
         } finally {
             lock.unlock();
         }
-        if (ready != null) {
-            courier.send(ready);
-        }
-        return future;
+        sendFrom(ready);
+        return write.outcome();
     }
 
     /// Completes a batch of this member that has been applied. Waiting batches are sent first.
     public void applied(long number, List<CommandOutcome> outcomes) {
         WriteBatch batch;
         WriteBatch ready;
-        V3Outcome deferred = !outcomes.isEmpty() && outcomes.getFirst() instanceof V3Outcome v3 ? v3 : null;
-        long position;
+        V3Outcome deferred = firstV3(outcomes);
+        boolean heldSlot;
         lock.lock();
         try {
             batch = sent.remove(number);
             if (batch == null) {
                 return;
             }
-            landed(batch);
-            waitingBytes -= batch.bytes();
-            position = deferred == null ? 0 : ++v3Committed;
+            heldSlot = freeSlot(batch);
+            lanes.committed(batch, scheduler.nanoTime());
+            if (deferred == null) {
+                lanes.release(batch);
+            } else if (heldSlot) {
+                awaitingV3Store++;
+            }
             ready = takeReady();
         } finally {
             lock.unlock();
         }
-        if (ready != null) {
-            courier.send(ready);
-        }
+        sendFrom(ready);
         if (deferred != null) {
-            var _ = deferred.result().thenRun(() -> v3StoreReached(position));
+            var _ = deferred.result().thenRun(() -> v3StoreApplied(batch, heldSlot));
         }
         batch.complete(outcomes);
     }
 
-    private void v3StoreReached(long position) {
+    // The bytes have stayed in the window, because later writes wait behind them in the store too.
+    private void v3StoreApplied(WriteBatch batch, boolean heldSlot) {
         WriteBatch ready;
         lock.lock();
         try {
-            v3Applied = Math.max(v3Applied, position);
+            lanes.release(batch);
+            awaitingV3Store -= heldSlot ? 1 : 0;
             ready = takeReady();
         } finally {
             lock.unlock();
         }
-        if (ready != null) {
-            courier.send(ready);
-        }
+        sendFrom(ready);
     }
 
     /// The log certainly does not contain the batch. It is sent again after a pause.
@@ -150,8 +139,8 @@ public final class WriteQueue {
         try {
             WriteBatch batch = sent.remove(number);
             if (batch != null) {
-                landed(batch);
-                full.addFirst(batch);
+                freeSlot(batch);
+                toRepeat.add(batch);
                 paused = true;
             }
         } finally {
@@ -168,19 +157,18 @@ public final class WriteQueue {
             if (batch == null) {
                 return;
             }
-            landed(batch);
-            waitingBytes -= batch.bytes();
+            stopWaitingFor(batch);
         } finally {
             lock.unlock();
         }
-        batch.fail(failure);
+        fail(batch.writes(), failure);
     }
 
     /// The leader may have changed, so batches in flight to the former leader no longer delay others.
     public void leaderChanged() {
         lock.lock();
         try {
-            sent.values().forEach(this::landed);
+            sent.values().forEach(this::stopWaitingFor);
         } finally {
             lock.unlock();
         }
@@ -190,35 +178,26 @@ public final class WriteQueue {
     /// Fails commands that have waited too long. Call often.
     public void tick() {
         long now = scheduler.nanoTime();
-        List<WriteBatch> late = new ArrayList<>();
+        List<Write> late;
         lock.lock();
         try {
-            if (!open.isEmpty() && now - open.bornNanos() > patienceNanos / 16) {
-                // New commands may wait longer than those in this batch.
-                full.add(open);
-                open = newBatch();
-            }
-            while (!full.isEmpty() && now - full.peek().bornNanos() > patienceNanos) {
-                late.add(full.remove());
-            }
-            for (Iterator<WriteBatch> batches = sent.values().iterator(); batches.hasNext(); ) {
-                WriteBatch batch = batches.next();
-                if (now - batch.bornNanos() > patienceNanos) {
-                    batches.remove();
-                    landed(batch);
-                    late.add(batch);
-                } else if (batch.isInFlight() && now - batch.sentNanos() > electionNanos) {
-                    landed(batch);
+            late = lanes.removeTimedOut(now);
+            moveTimedOut(toRepeat, now, late);
+            moveTimedOut(sent.values(), now, late);
+            failed += late.size();
+            // A batch may be lost. Its bytes count for longer than its slot, because a narrow link takes seconds.
+            for (WriteBatch batch : sent.values()) {
+                if (now - batch.sentNanos() > electionNanos) {
+                    freeSlot(batch);
                 }
-            }
-            for (WriteBatch batch : late) {
-                waitingBytes -= batch.bytes();
-                failed += batch.commands().size();
+                if (now - batch.sentNanos() > patienceNanos / 2) {
+                    lanes.release(batch);
+                }
             }
         } finally {
             lock.unlock();
         }
-        late.forEach(batch -> batch.fail(RaftFailures.TIMED_OUT));
+        fail(late, RaftFailures.TIMED_OUT);
         resume();
     }
 
@@ -226,10 +205,8 @@ public final class WriteQueue {
     public int pending() {
         lock.lock();
         try {
-            return open.commands().size()
-                    + Stream.concat(full.stream(), sent.values().stream())
-                            .mapToInt(batch -> batch.commands().size())
-                            .sum();
+            return lanes.size()
+                    + batches().mapToInt(batch -> batch.writes().size()).sum();
         } finally {
             lock.unlock();
         }
@@ -247,20 +224,33 @@ public final class WriteQueue {
 
     /// Fails all waiting and all future commands.
     public void close() {
-        List<WriteBatch> left = new ArrayList<>();
+        List<Write> left;
         lock.lock();
         try {
-            closed = RaftFailures.STOPPED;
-            left.addAll(sent.values());
-            left.addAll(full);
-            left.add(open);
+            closed = true;
+            left = lanes.removeAll();
+            batches().forEach(batch -> left.addAll(batch.writes()));
             sent.clear();
-            full.clear();
-            open = newBatch();
+            toRepeat.clear();
         } finally {
             lock.unlock();
         }
-        left.forEach(batch -> batch.fail(RaftFailures.STOPPED));
+        fail(left, RaftFailures.STOPPED);
+    }
+
+    private Stream<WriteBatch> batches() {
+        return Stream.concat(toRepeat.stream(), sent.values().stream());
+    }
+
+    private void moveTimedOut(Collection<WriteBatch> from, long now, List<Write> to) {
+        for (Iterator<WriteBatch> batches = from.iterator(); batches.hasNext(); ) {
+            WriteBatch batch = batches.next();
+            if (now - batch.timeoutStartNanos() > patienceNanos) {
+                batches.remove();
+                stopWaitingFor(batch);
+                to.addAll(batch.writes());
+            }
+        }
     }
 
     private void resume() {
@@ -270,7 +260,11 @@ public final class WriteQueue {
         } finally {
             lock.unlock();
         }
-        for (WriteBatch ready = lockedTakeReady(); ready != null; ready = lockedTakeReady()) {
+        sendFrom(lockedTakeReady());
+    }
+
+    private void sendFrom(@Nullable WriteBatch first) {
+        for (WriteBatch ready = first; ready != null; ready = lockedTakeReady()) {
             courier.send(ready);
         }
     }
@@ -285,32 +279,45 @@ public final class WriteQueue {
     }
 
     private @Nullable WriteBatch takeReady() {
-        int limit = full.isEmpty() ? BATCHES_IN_FLIGHT : FULL_BATCHES_IN_FLIGHT;
-        if (paused || inFlight >= limit || (full.isEmpty() && open.isEmpty()) || !courier.hasLeader()) {
+        long readyBytes = lanes.readyBytes();
+        boolean inSlot = toRepeat.isEmpty() && readyBytes < BATCH_BYTES;
+        if (paused || (inSlot && (readyBytes == 0 || !hasFreeSlot())) || !courier.hasLeader()) {
             return null;
         }
-        if (full.isEmpty() && open.isOnlyV3() && inFlight + v3Committed - v3Applied >= UNAPPLIED_V3_BATCHES) {
-            return null;
-        }
-        WriteBatch ready = full.poll();
-        if (ready == null) {
-            ready = open;
-            open = newBatch();
-        }
-        ready.sent(scheduler.nanoTime());
-        inFlight++;
+        WriteBatch ready = toRepeat.isEmpty() ? lanes.take(nextNumber++, BATCH_BYTES) : toRepeat.remove();
+        ready.sent(scheduler.nanoTime(), inSlot);
+        usedSlots += inSlot ? 1 : 0;
         sent.put(ready.number(), ready);
         return ready;
     }
 
-    private void landed(WriteBatch batch) {
-        if (batch.land()) {
-            inFlight--;
-        }
+    private boolean hasFreeSlot() {
+        return usedSlots < SLOTS && !(lanes.hasOnlyV3() && usedSlots + awaitingV3Store >= UNAPPLIED_V3_BATCHES);
     }
 
-    private WriteBatch newBatch() {
-        return new WriteBatch(nextNumber++, scheduler.nanoTime());
+    private boolean freeSlot(WriteBatch batch) {
+        boolean held = batch.leaveSlot();
+        usedSlots -= held ? 1 : 0;
+        return held;
+    }
+
+    // The batch delays no others any more. It may still be applied.
+    private void stopWaitingFor(WriteBatch batch) {
+        freeSlot(batch);
+        lanes.release(batch);
+    }
+
+    private static @Nullable V3Outcome firstV3(List<CommandOutcome> outcomes) {
+        for (CommandOutcome outcome : outcomes) {
+            if (outcome instanceof V3Outcome v3) {
+                return v3;
+            }
+        }
+        return null;
+    }
+
+    private static void fail(List<Write> writes, Failure failure) {
+        writes.forEach(write -> write.outcome().complete(failure));
     }
 
     /// The approximate size in bytes.

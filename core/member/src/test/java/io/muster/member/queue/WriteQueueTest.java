@@ -97,7 +97,7 @@ class WriteQueueTest {
         }
         int before = courier.sent.size();
         submitOnly("x".repeat(70_000));
-        assertEquals(before + 1, courier.sent.size());
+        assertEquals(List.of(10 - before, 1), courier.sizes().subList(before, courier.sent.size()));
     }
 
     @Test
@@ -170,14 +170,14 @@ class WriteQueueTest {
     }
 
     @Test
-    void moreThanIsGoodIsRefusedAtOnce() {
+    void tooManySmallWritesAreRefusedAtOnce() {
         courier.leader = false;
-        String megabyte = "x".repeat(1 << 20);
-        CompletableFuture<CommandOutcome> last = submit(megabyte);
-        for (int i = 0; i < 40 && !last.isDone(); i++) {
-            last = submit(megabyte);
+        String value = "x".repeat(900);
+        CompletableFuture<CommandOutcome> last = submit(value);
+        for (int i = 0; i < 40_000 && !last.isDone(); i++) {
+            last = submit(value);
         }
-        assertEquals(new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: too many requests", 0), last.join());
+        assertEquals(new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: too many requests", 0), last.getNow(DONE));
     }
 
     @Test

@@ -1,0 +1,170 @@
+package io.muster.member.queue;
+
+import io.muster.common.os.HeapShare;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+
+/// The writes that wait for their turn, and the window that limits the bytes in flight. Not thread-safe.
+///
+/// Writes of similar size share a lane, which keeps their order. The lanes in use share the window equally, and a lane
+/// sends while it is below its share. So a write waits only for writes of its own size, no size starves another, and
+/// the log holds little that a small write must wait behind.
+final class WriteLanes {
+    // Enough to keep disks and links busy. Anything more would delay small writes.
+    private static final int WINDOW_BYTES = 2 << 20;
+    // Each further lane is for writes of four times the size; the last one starts at 1 MiB.
+    private static final int FIRST_LANE_BYTES = 1 << 10;
+    private static final int LANES = 7;
+    private static final long FIRST_LANE_WAITING_MAX = HeapShare.QUEUED_WRITES.bytes();
+
+    private final Lane[] lanes = new Lane[LANES];
+    private final long timeoutNanos;
+    private int waitingV2;
+
+    private static final class Lane {
+        final Queue<Write> waiting = new ArrayDeque<>();
+        long waitingBytes;
+        long bytesInFlight;
+        long committedNanos;
+
+        Lane(long nowNanos) {
+            committedNanos = nowNanos;
+        }
+
+        // Waiting for its turn in a lane that moves does not count against a write's timeout.
+        long timeoutStart(Write write) {
+            return committedNanos - write.arrivalNanos() > 0 ? committedNanos : write.arrivalNanos();
+        }
+    }
+
+    WriteLanes(long timeoutNanos, long nowNanos) {
+        this.timeoutNanos = timeoutNanos;
+        for (int i = 0; i < LANES; i++) {
+            lanes[i] = new Lane(nowNanos);
+        }
+    }
+
+    /// Returns false when too many small writes wait. Only these need a limit here: larger ones are request bodies,
+    /// which count against the budgets of their port until the response.
+    boolean add(Write write) {
+        Lane lane = laneOf(write);
+        if (lane == lanes[0] && lane.waitingBytes + write.bytes() > FIRST_LANE_WAITING_MAX) {
+            return false;
+        }
+        lane.waiting.add(write);
+        lane.waitingBytes += write.bytes();
+        waitingV2 += write.isV3() ? 0 : 1;
+        return true;
+    }
+
+    /// The bytes that wait in the lanes that may send.
+    long readyBytes() {
+        long share = share();
+        long bytes = 0;
+        for (Lane lane : lanes) {
+            bytes += lane.bytesInFlight < share ? lane.waitingBytes : 0;
+        }
+        return bytes;
+    }
+
+    boolean hasOnlyV3() {
+        return waitingV2 == 0;
+    }
+
+    /// Takes the next batch, small writes first. Its bytes are in flight until [#release]. Call only while there are
+    /// [#readyBytes].
+    ///
+    /// @param maxBytes its size, unless a single write is larger
+    WriteBatch take(long number, int maxBytes) {
+        long share = share();
+        List<Write> writes = new ArrayList<>();
+        long bytes = 0;
+        long start = 0;
+        for (Lane lane : lanes) {
+            if (lane.bytesInFlight >= share) {
+                continue;
+            }
+            for (Write next = lane.waiting.peek(); next != null; next = lane.waiting.peek()) {
+                if (writes.isEmpty()) {
+                    start = lane.timeoutStart(next);
+                } else if (bytes + next.bytes() > maxBytes
+                        // A batch times out as a whole.
+                        || Math.abs(lane.timeoutStart(next) - start) > timeoutNanos / 16) {
+                    break;
+                }
+                writes.add(removeFirst(lane));
+                bytes += next.bytes();
+                lane.bytesInFlight += next.bytes();
+            }
+        }
+        return new WriteBatch(number, writes, start);
+    }
+
+    /// Notes that the batch's lanes have moved.
+    void committed(WriteBatch batch, long nowNanos) {
+        for (Write write : batch.writes()) {
+            laneOf(write).committedNanos = nowNanos;
+        }
+    }
+
+    /// Returns the batch's bytes to the window, unless that has been done.
+    void release(WriteBatch batch) {
+        if (batch.leaveWindow()) {
+            for (Write write : batch.writes()) {
+                laneOf(write).bytesInFlight -= write.bytes();
+            }
+        }
+    }
+
+    /// Removes the writes whose lane has not moved for the timeout.
+    List<Write> removeTimedOut(long nowNanos) {
+        List<Write> late = new ArrayList<>();
+        for (Lane lane : lanes) {
+            while (!lane.waiting.isEmpty() && nowNanos - lane.timeoutStart(lane.waiting.element()) > timeoutNanos) {
+                late.add(removeFirst(lane));
+            }
+        }
+        return late;
+    }
+
+    List<Write> removeAll() {
+        List<Write> all = new ArrayList<>();
+        for (Lane lane : lanes) {
+            while (!lane.waiting.isEmpty()) {
+                all.add(removeFirst(lane));
+            }
+        }
+        return all;
+    }
+
+    /// The number of waiting writes.
+    int size() {
+        int size = 0;
+        for (Lane lane : lanes) {
+            size += lane.waiting.size();
+        }
+        return size;
+    }
+
+    private Write removeFirst(Lane lane) {
+        Write write = lane.waiting.remove();
+        lane.waitingBytes -= write.bytes();
+        waitingV2 -= write.isV3() ? 0 : 1;
+        return write;
+    }
+
+    private long share() {
+        int used = 0;
+        for (Lane lane : lanes) {
+            used += lane.waitingBytes + lane.bytesInFlight > 0 ? 1 : 0;
+        }
+        return WINDOW_BYTES / Math.max(1, used);
+    }
+
+    private Lane laneOf(Write write) {
+        int bits = Integer.SIZE - Integer.numberOfLeadingZeros(write.bytes() / FIRST_LANE_BYTES);
+        return lanes[Math.min((bits + 1) / 2, LANES - 1)];
+    }
+}
