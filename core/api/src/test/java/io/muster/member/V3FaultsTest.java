@@ -121,13 +121,8 @@ class V3FaultsTest {
             });
             assertFalse(member.disk().trouble().isEmpty(), "health checks report it");
             assertInstanceOf(Event.class, cluster.set(1, "/v2", "continues"));
-            String large = "x".repeat(1 << 20);
-            eventually("back-pressure", () -> {
-                if (member.parts().keyspace.pendingWrites() == 0) {
-                    var _ = member.v3().propose(delete(large));
-                }
-                return member.parts().state.isBacklogged();
-            });
+            var _ = member.v3().propose(delete("x".repeat(17 << 20)));
+            eventually("back-pressure", () -> member.parts().state.isBacklogged());
             long last = member.engine().lastIndex();
             var held = member.v3().propose(delete("a"));
             var turn = new CompletableFuture<Long>();
