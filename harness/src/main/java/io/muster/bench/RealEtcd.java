@@ -48,9 +48,11 @@ public record RealEtcd(Path program, String version) {
         return minor() <= 5;
     }
 
-    /// The executable, with the flags that enable the v2 API in 3.4.
+    /// The executable, with the flags that enable the v2 API if it has one.
     public List<String> command() {
-        return List.of(program.toString(), "--enable-v2", "--logger=zap", "--log-outputs=stderr");
+        return hasV2()
+                ? List.of(program.toString(), "--enable-v2", "--logger=zap", "--log-outputs=stderr")
+                : List.of(program.toString());
     }
 
     /// The executable as it is by default from 3.4 on: with the v3 API alone.

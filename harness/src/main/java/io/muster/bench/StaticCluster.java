@@ -1,10 +1,12 @@
 package io.muster.bench;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,11 +152,20 @@ public final class StaticCluster implements AutoCloseable {
 
     private int leaderNow() throws Exception {
         for (int i = 0; i < members.size(); i++) {
-            if (members.get(i).isAlive() && client(i).leads()) {
+            if (members.get(i).isAlive() && leads(client(i))) {
                 return i;
             }
         }
         return -1;
+    }
+
+    // v2 comes first, because a v3 call makes Muster load its v3 classes.
+    private static boolean leads(V2Client member) throws IOException {
+        if (member.get("/v2/stats/self").status() != HttpURLConnection.HTTP_NOT_FOUND) {
+            return member.leads();
+        }
+        JsonNode status = member.postJson("/v3/maintenance/status", "{}").json();
+        return status.has("leader") && status.path("leader").equals(status.at("/header/member_id"));
     }
 
     /// Lets all members restart as another program, with the same flags and data.

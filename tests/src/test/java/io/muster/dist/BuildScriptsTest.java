@@ -51,6 +51,8 @@ class BuildScriptsTest {
                 "demo --check",
                 "bench",
                 "bench fleet --etcd",
+                "bench v3 --etcd=etcd",
+                "fuzz --etcd etcd",
                 "fuzz --seed 1",
                 "chaos --minutes=1",
                 "simulate",

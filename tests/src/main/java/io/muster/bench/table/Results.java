@@ -31,6 +31,10 @@ public record Results(List<String> peers, Map<Row, Map<String, List<Double>>> fi
         return figures.containsKey(row);
     }
 
+    void remove(Row row) {
+        figures.remove(row);
+    }
+
     String line(Row row) {
         List<Double> medians = peers.stream().map(peer -> median(row, peer)).toList();
         double ratio = medians.size() == 2 ? row.ratio(medians.getFirst(), medians.getLast()) : Double.NaN;

@@ -4,6 +4,7 @@ import io.muster.bench.BenchOptions;
 import io.muster.bench.Directories;
 import io.muster.bench.Image;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,13 +17,15 @@ import java.util.Set;
 /// @param servers the commands of the compared servers by their names, ours first
 /// @param data a directory for all data and logs
 /// @param wanted the rows to measure
+/// @param out receives the table
 public record Stage(
         Image image,
         Map<String, List<String>> servers,
         Path data,
         BenchOptions options,
         Set<Row> wanted,
-        Results results) {
+        Results results,
+        PrintStream out) {
     /// A measurement of one server in an empty directory.
     public interface Visit {
         void to(String peer, List<String> server, Path folder) throws IOException;
@@ -31,6 +34,12 @@ public record Stage(
     /// Reports the progress of long work on standard error, apart from the table.
     public void progress(String text) {
         System.err.println("... " + text);
+    }
+
+    /// Prints the wanted rows that have figures, and forgets them. A long trial calls this for rows that are final.
+    public void print(List<Row> rows) {
+        rows.stream().filter(wanted::contains).filter(results::has).forEach(row -> out.println(results.line(row)));
+        rows.forEach(results::remove);
     }
 
     public boolean wants(Row... rows) {

@@ -14,13 +14,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /// Runs the trials that a command line selects, and prints their rows.
 public record Table(List<Trial> trials) {
     private static final List<String> OPTIONS =
-            List.of("--rows=NAME,...", "--image=FOLDER", "--without-etcd", BenchOptions.DIRECTORY);
+            List.of("--rows=NAME,...", "--image=FOLDER", "--etcd=PROGRAM", "--without-etcd", BenchOptions.DIRECTORY);
 
     /// Prints the table.
     ///
@@ -42,11 +43,20 @@ public record Table(List<Trial> trials) {
         Image image = options.text("--image")
                 .map(folder -> new Image(Path.of(folder).toAbsolutePath()))
                 .orElseGet(Image::current);
+        Optional<RealEtcd> etcd = etcd(options);
         Path data = Files.createTempDirectory(Files.createDirectories(options.directory()), "table-");
         try {
             printConditions(out, image, data);
-            Map<String, List<String>> servers = servers(out, image, options);
-            measure(out, new Stage(image, servers, data, options, wanted, new Results(List.copyOf(servers.keySet()))));
+            Map<String, List<String>> servers = new LinkedHashMap<>();
+            servers.put("muster", List.of(image.program("keyspace-server").toString()));
+            etcd.ifPresent(real -> servers.put("etcd " + real.version(), real.command()));
+            if (etcd.isEmpty() && !options.isSet("--without-etcd")) {
+                out.println("no etcd with a v2 API on the PATH (Debian: apt-get install etcd-server): no ratios");
+            }
+            Results results = new Results(List.copyOf(servers.keySet()));
+            measure(
+                    new Stage(image, servers, data, options, wanted, results, out),
+                    etcd.map(RealEtcd::hasV2).orElse(true));
         } finally {
             Directories.delete(data);
         }
@@ -68,29 +78,29 @@ public record Table(List<Trial> trials) {
         }
     }
 
-    private static Map<String, List<String>> servers(PrintStream out, Image image, BenchOptions options) {
-        Map<String, List<String>> servers = new LinkedHashMap<>();
-        servers.put("muster", List.of(image.program("keyspace-server").toString()));
+    private static Optional<RealEtcd> etcd(BenchOptions options) {
+        Optional<Path> program = options.text("--etcd").map(Path::of);
         if (!options.isSet("--without-etcd")) {
-            RealEtcd.find()
-                    .ifPresentOrElse(
-                            real -> servers.put("etcd " + real.version(), real.command()),
-                            () -> out.println("no etcd with a v2 API on the PATH"
-                                    + " (Debian: apt-get install etcd-server): no ratios"));
+            return program.map(RealEtcd::at).or(RealEtcd::find);
+        } else if (program.isPresent()) {
+            throw new IllegalArgumentException("--etcd and --without-etcd exclude each other; give only one");
         }
-        return servers;
+        return Optional.empty();
     }
 
     // Each row is printed as soon as it is known.
-    private void measure(PrintStream out, Stage stage) throws IOException {
-        out.println(stage.results().head());
+    private void measure(Stage stage, boolean haveV2) throws IOException {
+        stage.out().println(stage.results().head());
         for (Trial trial : trials) {
             List<Row> wanted = trial.rows().stream().filter(stage::wants).toList();
-            if (!wanted.isEmpty()) {
+            if (wanted.isEmpty()) {
+                continue;
+            }
+            if (trial.needsV2() && !haveV2) {
+                stage.progress("skipping " + wanted.stream().map(Row::word).toList() + ": this etcd has no v2 API");
+            } else {
                 trial.run(stage);
-                wanted.stream()
-                        .filter(stage.results()::has)
-                        .forEach(row -> out.println(stage.results().line(row)));
+                stage.print(wanted);
             }
         }
     }

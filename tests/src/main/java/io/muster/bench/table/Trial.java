@@ -13,6 +13,11 @@ public interface Trial {
         return List.of();
     }
 
+    /// Whether the trial is skipped beside an etcd that has no v2 API.
+    default boolean needsV2() {
+        return true;
+    }
+
     /// Measures what the stage wants of this trial's rows. Called only if it wants at least one.
     void run(Stage stage) throws IOException;
 }

@@ -2,7 +2,6 @@ package io.muster.bench.v3;
 
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
-import io.muster.bench.table.Trial;
 import io.muster.embedded.MusterCluster;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.testing.Eventually;
@@ -17,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /// The time to the first v3 write of a new member: Muster embedded in this JVM, and etcd as a process.
-final class EmbeddedTrial implements Trial {
+final class EmbeddedTrial implements V3Trial {
     private static final Row START = Row.lower("embedded", "start to first v3 write, embedded or spawned, ms");
     private static final int WARM_UPS = 5;
     private static final int ROUNDS = 21;

@@ -2,7 +2,6 @@ package io.muster.bench.v3;
 
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
-import io.muster.bench.table.Trial;
 import io.muster.bench.v3.Watchers.Layout;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Events to 1,000 watches of one prefix, at the leaders of two clusters in turn, while the other cluster is idle.
-final class EventTrial implements Trial {
+final class EventTrial implements V3Trial {
     /// @param ahead how many puts may be undelivered
     private record Cell(Layout layout, int ahead, Row rate, Row cpu) {
         static Cell of(String word, String title, Layout layout, int ahead) {

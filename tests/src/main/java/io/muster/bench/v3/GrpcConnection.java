@@ -30,7 +30,7 @@ public final class GrpcConnection {
     private static final short INITIAL_WINDOW_SIZE = 4;
     private static final int CANCEL = 8;
     private static final int FRAME_HEADER = 9;
-    private static final int MESSAGE_HEADER = 5;
+    static final int MESSAGE_HEADER = 5;
     private static final int MAX_FRAME = 16_384;
     private static final int DEFAULT_WINDOW = 65_535;
     private static final int RECEIVE_WINDOW = 16 << 20;
@@ -53,6 +53,17 @@ public final class GrpcConnection {
 
         /// The server has ended the call.
         default void onEnd() {}
+    }
+
+    /// Receives a response body in pieces as it arrives, for messages that are too large to buffer.
+    public interface BodyListener extends Listener {
+        /// Receives the next bytes, including the headers of messages. The buffer is valid until this method returns.
+        void onBytes(ByteBuffer bytes) throws IOException;
+
+        @Override
+        default void onMessage(ByteBuffer message) {
+            throw new AssertionError("a body listener gets no whole messages");
+        }
     }
 
     /// A call, which is one stream of the connection.
@@ -115,7 +126,9 @@ public final class GrpcConnection {
         }
 
         private void receive(ByteBuffer data) throws IOException {
-            if (partial.position() == 0) {
+            if (listener instanceof BodyListener body) {
+                body.onBytes(data);
+            } else if (partial.position() == 0) {
                 deliver(data);
                 partial = withRoom(partial, data.remaining()).put(data);
             } else {
@@ -269,7 +282,7 @@ public final class GrpcConnection {
         return out.putInt(length << 8 | type).put((byte) flags).putInt(stream);
     }
 
-    private static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
+    static ByteBuffer withRoom(ByteBuffer buffer, int bytes) {
         return buffer.remaining() >= bytes
                 ? buffer
                 : ByteBuffer.allocate(2 * (buffer.position() + bytes)).put(buffer.flip());

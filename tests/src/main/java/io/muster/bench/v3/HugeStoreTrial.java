@@ -3,7 +3,6 @@ package io.muster.bench.v3;
 import io.muster.bench.ProcessStats;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
-import io.muster.bench.table.Trial;
 import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -12,7 +11,7 @@ import java.util.Map;
 
 /// One member with 10 million keys, compared with one that has 100,000. etcd is left out: this is beyond its size
 /// limit.
-final class HugeStoreTrial implements Trial {
+final class HugeStoreTrial implements V3Trial {
     private static final int KEYS = 10_000_000;
     private static final int FEW_KEYS = 100_000;
     private static final int CLIENTS = 64;

@@ -3,7 +3,6 @@ package io.muster.bench.v3;
 import io.muster.bench.StaticCluster;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
-import io.muster.bench.table.Trial;
 import io.muster.bench.v3.Watchers.Layout;
 import io.muster.bench.watch.ServerStats;
 import java.io.IOException;
@@ -12,7 +11,7 @@ import java.util.OptionalDouble;
 
 /// The memory of an idle watch: the growth of one member's resident memory or of its live heap, whichever is larger.
 /// Each measurement has a new member, since memory from earlier watches would hide the cost.
-final class IdleWatchTrial implements Trial {
+final class IdleWatchTrial implements V3Trial {
     private static final int WARM_UPS = 20;
 
     /// @param warmUp few watches, which are created repeatedly to load and compile the code

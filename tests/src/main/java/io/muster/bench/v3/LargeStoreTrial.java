@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.muster.bench.Directories;
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
-import io.muster.bench.table.Trial;
 import io.muster.grpc.v3.CompactionRequest;
 import io.muster.grpc.v3.CompactionResponse;
 import io.muster.grpc.v3.DeleteRangeRequest;
@@ -27,7 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Three members with 2 GB: they restart, a fourth joins, and 90 % of the data is compacted away.
-final class LargeStoreTrial implements Trial {
+final class LargeStoreTrial implements V3Trial {
     private static final int KEYS = 2_000_000;
     private static final int RESTARTS = 3;
     private static final int WRITERS = 8;

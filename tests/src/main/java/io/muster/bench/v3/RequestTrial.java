@@ -2,7 +2,6 @@ package io.muster.bench.v3;
 
 import io.muster.bench.table.Row;
 import io.muster.bench.table.Stage;
-import io.muster.bench.table.Trial;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,7 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Puts, transactions, ranges and lists at the leaders of two clusters in turn, while the other cluster is idle.
-final class RequestTrial implements Trial {
+final class RequestTrial implements V3Trial {
     private static final int PAGE_SIZE = 500;
     /// Many clients exercise the code of each request, and few that of each log entry.
     private static final List<Integer> WARM_UP_CLIENTS = List.of(64, 4);

@@ -33,6 +33,7 @@ public final class V3Bench {
         trials.add(TlsTrial.warm());
         trials.add(EtcdctlTrial.bothApis());
         trials.add(new EmbeddedTrial());
+        trials.add(new WorkloadTrial());
         return trials;
     }
 }
