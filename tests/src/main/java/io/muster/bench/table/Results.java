@@ -55,7 +55,7 @@ public record Results(List<String> peers, Map<Row, Map<String, List<Double>>> fi
     }
 
     private static String ratio(double ratio) {
-        return Double.isNaN(ratio) ? "-" : String.format(Locale.ROOT, "%.2f", ratio);
+        return Double.isFinite(ratio) ? String.format(Locale.ROOT, "%.2f", ratio) : "-";
     }
 
     private static String shown(double figure) {
