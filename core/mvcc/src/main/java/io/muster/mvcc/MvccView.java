@@ -8,12 +8,11 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
-import io.muster.mvcc.api.EventPage;
-import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.backend.Backend;
+import io.muster.mvcc.kv.EventCursor;
 import io.muster.mvcc.kv.KeptChange;
 import io.muster.mvcc.kv.RangeChunks;
 import java.util.function.Consumer;
@@ -53,12 +52,11 @@ public interface MvccView extends AutoCloseable {
     /// The reads of the console, with the permissions of an identity.
     Inspector inspect(Identity identity);
 
-    /// The events of a range from a revision on. One call does bounded work and ends after the revision that exceeds
-    /// `maxBytes`. Permissions are not checked.
+    /// The events of all keys from a change on. Permissions are not checked.
     ///
-    /// @param fromChange 0, or [EventPage#nextChange] of the previous page
-    /// @return [V3Error#COMPACTED] if `fromRevision` is below the compaction revision
-    Result<EventPage> events(KeyRange range, long fromRevision, int fromChange, boolean prevKv, long maxBytes);
+    /// @param revision not below the compaction revision
+    /// @param sub the position among the changes of that revision
+    EventCursor events(long revision, int sub);
 
     /// The hash of the history up to a revision; 0 for the newest.
     Result<HashKVResponse> hashKv(long revision);

@@ -9,7 +9,6 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
-import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
@@ -20,6 +19,7 @@ import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.MeteredView;
 import io.muster.mvcc.backend.Table;
 import io.muster.mvcc.backend.TableReader;
+import io.muster.mvcc.kv.EventCursor;
 import io.muster.mvcc.kv.History;
 import io.muster.mvcc.kv.KeptChange;
 import io.muster.mvcc.kv.Keys;
@@ -157,8 +157,8 @@ final class StoreView implements MvccView, Backend.View {
     }
 
     @Override
-    public Result<EventPage> events(KeyRange range, long fromRevision, int fromChange, boolean prevKv, long maxBytes) {
-        return History.events(keys, range, fromRevision, fromChange, prevKv, maxBytes);
+    public EventCursor events(long revision, int sub) {
+        return new EventCursor(keys, revision, sub);
     }
 
     @Override

@@ -16,12 +16,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.muster.grpc.v3.DeleteRangeResponse;
-import io.muster.mvcc.api.EventPage;
-import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.Revision;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.DiskFullException;
+import io.muster.mvcc.kv.EventCursor;
+import io.muster.mvcc.kv.StoredEvent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -114,7 +114,7 @@ class LargeEntryTest {
     }
 
     @Test
-    void largeRevisionIsReadFromTheHistoryInParts() {
+    void largeRevisionIsMeasuredWithoutItsValues() {
         driver.fill("k", 20, MEGABYTE);
         backend.reset();
         Applied applied = driver.entry(put("a", ""), delete("k", "l"), put("b", ""));
@@ -122,15 +122,15 @@ class LargeEntryTest {
                 List.of(3L), applied.revisions().stream().map(Revision::number).toList());
         assertBelow(9, backend.valueGets);
 
-        List<Integer> parts = new ArrayList<>();
-        try (MvccView view = driver.store.view()) {
-            var page = new EventPage(List.of(), 4, 0);
-            while (page.nextRevision() == 4) {
-                page = ok(view.events(KeyRange.of(bytes("k"), bytes("l")), 4, page.nextChange(), true, 0));
-                parts.add(page.revisions().getFirst().events().size());
+        long bytes = 0;
+        try (MvccView view = driver.store.view();
+                EventCursor cursor = view.events(4, 0)) {
+            for (StoredEvent event = cursor.next(); event != null && event.revision() == 4; event = cursor.next()) {
+                bytes += event.encodedBytes(true);
             }
         }
-        assertEquals(List.of(8, 8, 4), parts);
+        assertEquals(20, bytes >> 20);
+        assertBelow(9, backend.valueGets);
     }
 
     private static long count(StoreDriver store) {

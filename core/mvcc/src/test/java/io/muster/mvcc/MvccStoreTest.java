@@ -185,8 +185,9 @@ class MvccStoreTest {
                 .setType(Event.EventType.DELETE)
                 .setKv(KeyValue.newBuilder().setKey(bytes("a")).setModRevision(3))
                 .build();
-        var page = ok(driver.read(view -> view.events(KeyRange.single(bytes("a")), 3, 0, true, 100)));
-        assertEquals(List.of(new Revision(3, List.of(deletion))), page.revisions());
+        assertEquals(
+                List.of(new Revision(3, List.of(deletion))),
+                driver.read(view -> StoredRevisions.read(view, KeyRange.single(bytes("a")), 3, true)));
     }
 
     // etcd issues 21681 and 22140

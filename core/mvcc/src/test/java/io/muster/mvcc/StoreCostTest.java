@@ -22,7 +22,6 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeRequest.SortOrder;
 import io.muster.grpc.v3.RangeRequest.SortTarget;
 import io.muster.grpc.v3.RangeResponse;
-import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.Cursor;
 import io.muster.mvcc.backend.Table;
@@ -275,15 +274,5 @@ class StoreCostTest {
         backend.reset();
         assertTrue(driver.store.purge());
         assertEquals(changes + 1, backend.steps, "the purged changes and the next one");
-    }
-
-    @Test
-    void pageWithoutEventsDoesBoundedWork() {
-        for (int i = 0; i < 3; i++) {
-            driver.fill("k".repeat(20_000), 60, "");
-        }
-        var page = ok(driver.read(view -> view.events(KeyRange.single(bytes("other")), 1, 0, true, Long.MAX_VALUE)));
-        assertEquals(List.of(), page.revisions());
-        assertEquals(3, page.nextRevision());
     }
 }

@@ -1,8 +1,8 @@
 package io.muster.mvcc;
 
-import static io.muster.mvcc.KvRequests.ok;
 import static io.muster.mvcc.StoreAssertions.assertBelow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
@@ -11,13 +11,10 @@ import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.TxnRequest;
-import io.muster.mvcc.api.EventPage;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.Result;
-import io.muster.mvcc.api.Revision;
-import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.MemoryBackend;
 import io.muster.mvcc.kv.RequestCheck;
 import java.time.Instant;
@@ -172,18 +169,10 @@ class StoreModelTest {
 
     private void compareEvents(MvccView view, KeyRange range, long from, boolean prevKv) {
         if (from < model.compacted) {
-            assertEquals(V3Error.COMPACTED.result(), view.events(range, from, 0, prevKv, 0));
+            assertThrows(IllegalArgumentException.class, () -> view.events(from, 0));
             return;
         }
-        List<Revision> found = new ArrayList<>();
-        for (long next = from; next <= model.revision(); ) {
-            EventPage page = ok(view.events(range, next, 0, prevKv, 1000));
-            assertEquals(0, page.nextChange());
-            assertTrue(page.nextRevision() > next);
-            found.addAll(page.revisions());
-            next = page.nextRevision();
-        }
-        assertEquals(model.events(range, from, prevKv), found);
+        assertEquals(model.events(range, from, prevKv), StoredRevisions.read(view, range, Math.max(from, 1), prevKv));
     }
 
     private static List<Long> numbers(MvccState state) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// The client's side of a streaming call.
@@ -24,6 +25,7 @@ public final class TestStream<Q, A extends Message> implements V3Responses<A>, A
     private final Runnable disconnect;
     private volatile Runnable onReady = () -> {};
     private volatile boolean ready = true;
+    private volatile Consumer<V3Reply<A>> transport = reply -> received.add(reply.takeWhole());
     private final V3Requests<Q> requests;
 
     TestStream(Function<V3Responses<A>, V3Requests<Q>> open, Runnable disconnect) {
@@ -73,6 +75,11 @@ public final class TestStream<Q, A extends Message> implements V3Responses<A>, A
         return end.isDone();
     }
 
+    /// Passes later replies to `holder` instead, who must release them.
+    public void divert(Consumer<V3Reply<A>> holder) {
+        transport = holder;
+    }
+
     /// Sets whether the client reads.
     public void setReady(boolean reads) {
         ready = reads;
@@ -88,7 +95,7 @@ public final class TestStream<Q, A extends Message> implements V3Responses<A>, A
 
     @Override
     public void send(V3Reply<A> reply) {
-        received.add(reply.takeWhole());
+        transport.accept(reply);
     }
 
     @Override

@@ -134,13 +134,17 @@ public record Keys(TableReader tables, Totals totals) {
         } else {
             event.setKv(load(change.after()));
         }
-        Version before = prevKv && change.revision() > totals.compactRevision() ? change.before() : null;
-        if (before != null && before.mod() == change.revision()) {
-            before = at(change.key(), change.revision() - 1);
-        }
+        Version before = prevKv ? previous(change) : null;
         if (before != null) {
             event.setPrevKv(load(before));
         }
         return event.build();
+    }
+
+    /// The version in the `prev_kv` of a change.
+    @Nullable
+    Version previous(Change change) {
+        Version before = change.revision() > totals.compactRevision() ? change.before() : null;
+        return before != null && before.mod() == change.revision() ? at(change.key(), change.revision() - 1) : before;
     }
 }

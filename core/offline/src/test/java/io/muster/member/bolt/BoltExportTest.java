@@ -14,9 +14,10 @@ import io.muster.grpc.v3.RangeRequest;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
-import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.backend.MemoryBackend;
+import io.muster.mvcc.kv.EventCursor;
+import io.muster.mvcc.kv.StoredEvent;
 import io.muster.mvcc.lease.Leases;
 import io.muster.offline.BoltSnapshot;
 import io.muster.offline.etcd.BoltFile;
@@ -152,7 +153,11 @@ class BoltExportTest {
                 all.add(view.range(range.build(), Identity.getDefaultInstance(), ResponseMemory.UNLIMITED));
                 all.add(view.hashKv(revision));
             }
-            all.add(view.events(KeyRange.of(ZERO, ZERO), state.compactRevision() + 1, 0, true, Long.MAX_VALUE));
+            try (EventCursor events = view.events(state.compactRevision() + 1, 0)) {
+                for (StoredEvent event = events.next(); event != null; event = events.next()) {
+                    all.add(event.load(true));
+                }
+            }
             Leases.forEach(view.tables(), lease -> {
                 all.add(List.of(lease.getId(), lease.getTtl()));
                 var _ = Leases.everyChunk(view.tables(), lease.getId(), all::add);

@@ -29,8 +29,6 @@ public enum HeapShare {
     V3_WATCHES(4),
     /// The watch responses that wait for their clients.
     V3_WATCH_RESPONSES(32, 0, 64 << 20),
-    /// The events of one revision, for a watch without `fragment`.
-    V3_WATCH_REVISION(8, 0, 1 << 30),
     LEASE_TIMERS(8),
     LEASE_KEEPALIVES(32),
     /// The cache of recently used v3 keys.

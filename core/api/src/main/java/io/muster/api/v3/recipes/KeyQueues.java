@@ -9,6 +9,7 @@ import io.muster.api.v3.watch.V3WatchService;
 import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.LeaseGrantRequest;
 import io.muster.grpc.v3.LeaseGrantResponse;
+import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.TxnRequest;
 import io.muster.grpc.v3.TxnResponse;
 import io.muster.grpc.v3.WatchCreateRequest;
@@ -70,9 +71,31 @@ public final class KeyQueues {
     CompletableFuture<Result<Head>> acquire(
             ByteString name, long lease, ByteString value, boolean update, V3Error lost, V3Call call) {
         return lease(lease, call)
-                .thenCompose(granted -> granted.then(id -> kv.txn(QueueKeys.enqueue(name, id, value, update), call)))
+                .thenCompose(granted -> granted.then(id -> enqueue(name, id, value, update, call)))
                 .thenCompose(
                         enqueued -> enqueued.then(response -> new Waiter(name, response, lost, call).start(response)));
+    }
+
+    /// One transaction that also updates holds the value three times, so a large value is updated in further steps.
+    private CompletableFuture<Result<TxnResponse>> enqueue(
+            ByteString name, long lease, ByteString value, boolean update, V3Call call) {
+        boolean inSteps = update && value.size() > context.settings().maxRequestBytes() / 8;
+        return kv.txn(QueueKeys.enqueue(name, lease, value, update && !inSteps), call)
+                .thenCompose(result -> result.then(enqueued -> inSteps && !enqueued.getSucceeded()
+                        ? update(Waiter.found(enqueued, 0).getFirst(), lease, value, call)
+                                .thenApply(updated -> updated.map(_ -> enqueued))
+                        : CompletableFuture.completedFuture(result)));
+    }
+
+    private CompletableFuture<Result<Boolean>> update(KeyValue own, long lease, ByteString value, V3Call call) {
+        RangeRequest read = RangeRequest.newBuilder().setKey(own.getKey()).build();
+        return context.read(call.identity(), false, view -> view.range(read, call.identity(), ResponseMemory.UNLIMITED)
+                        .map(range -> range.getKvsCount() > 0
+                                && !range.getKvs(0).getValue().equals(value)))
+                .thenCompose(result -> result.then(differs -> differs
+                        ? kv.txn(QueueKeys.update(own.getKey(), own.getCreateRevision(), value, lease), call)
+                                .thenApply(updated -> updated.map(TxnResponse::getSucceeded))
+                        : CompletableFuture.completedFuture(result)));
     }
 
     private final class Waiter {
@@ -90,7 +113,7 @@ public final class KeyQueues {
             this.own = found(enqueued, enqueued.getResponsesCount() - 2).getFirst();
             this.lost = lost;
             this.call = call;
-            this.waits = new EventWaits(watches, call, null);
+            this.waits = new EventWaits(context, watches, call, null);
         }
 
         /// The response is not kept, because the key of the head may be large and no budget covers it.

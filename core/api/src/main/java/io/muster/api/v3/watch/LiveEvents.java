@@ -4,17 +4,15 @@ import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.watch.RangeIndex.Group;
 import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.ResponseHeader;
-import io.muster.mvcc.api.EventPage;
-import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.Revision;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ObjLongConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /// Gives new revisions to the synced watches, and remembers the last ones.
 final class LiveEvents {
@@ -32,13 +30,14 @@ final class LiveEvents {
 
     private static final int RECENT_BYTES = 1 << 20;
 
-    /// Events times the distinct ranges that contain them. Beyond it, watches read them from the store, one by one.
+    /// Events times the distinct ranges that contain them. Beyond it, watches read them from the store.
     private static final int MAX_MATCHES = 1 << 20;
 
     private final V3Context context;
-    private final GapScan gaps;
-    private final RangeIndex<V3Watch> index;
-    private final Map<V3Watch, Group<V3Watch>> watches = new LinkedHashMap<>();
+    private final WatchUsage usage;
+
+    /// The synced watches, and those that have begun to lag but are in no pass yet.
+    private final WatchSet watches;
 
     /// Consecutive revisions up to [#revision]. Without them, a watch that reads from the store might never catch up
     /// with a steady flow of writes.
@@ -47,18 +46,35 @@ final class LiveEvents {
     private long recentBytes;
     private long revision;
 
-    /// The number of matches that are not delivered yet, and the revision before their first one.
-    private long matchCount;
+    /// Events that are not delivered yet.
+    private static final class Matches {
+        final Map<Group<V3Watch>, List<Event>> events = new LinkedHashMap<>();
+        long count;
 
-    private long matchedAfter;
+        /// The number of watches that they are for.
+        long audience;
 
-    /// The number of watches that those matches are for.
-    private long audience;
+        /// False if there are too many.
+        boolean add(Revision next, WatchSet watches) {
+            for (Event event : next.events()) {
+                watches.match(event.getKv().getKey(), event.getType() == Event.EventType.DELETE, group -> {
+                    List<Event> found = events.computeIfAbsent(group, _ -> new ArrayList<>());
+                    audience += found.isEmpty() ? group.members().size() : 0;
+                    found.add(event);
+                    count++;
+                });
+                if (count > MAX_MATCHES) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
 
-    LiveEvents(V3Context context, GapScan gaps) {
-        this.gaps = gaps;
+    LiveEvents(V3Context context, WatchUsage usage) {
         this.context = context;
-        this.index = new RangeIndex<>(context.scheduler()::random);
+        this.usage = usage;
+        this.watches = new WatchSet(context.scheduler()::random);
     }
 
     /// The revision up to which all synced watches have got their events.
@@ -66,36 +82,62 @@ final class LiveEvents {
         return revision;
     }
 
-    void add(V3Watch watch) {
-        watches.put(watch, index.add(watch.range, watch));
+    /// Syncs a new watch; false if it needs the store for that.
+    boolean join(V3Watch watch) {
+        if (watch.next > revision) {
+            watches.add(watch);
+            return true;
+        }
+        WatchSet alone = new WatchSet(context.scheduler()::random);
+        alone.add(watch);
+        return join(alone, watch.next);
+    }
+
+    /// Syncs watches that have got all events before a revision; false if they need the store for that.
+    boolean join(WatchSet joining, long from) {
+        Matches matches = new Matches();
+        if (from <= revision && !matchRecent(joining, from, matches)) {
+            return false;
+        }
+        Set<WatchSession> sessions = new LinkedHashSet<>();
+        for (V3Watch watch : joining.watches()) {
+            watch.next = from;
+            watch.pass = null;
+            watch.session.backlog().remove(watch);
+            watches.add(watch);
+            sessions.add(watch.session);
+        }
+        deliver(matches);
+        sessions.forEach(WatchSession::answerProgress);
+        return true;
     }
 
     void remove(V3Watch watch) {
-        Group<V3Watch> group = watches.remove(watch);
-        if (group != null) {
-            index.remove(group, watch);
-        }
+        watches.remove(watch);
     }
 
     void dispatch(RevisionInbox.Batch batch) {
-        Map<Group<V3Watch>, List<Event>> matches = new LinkedHashMap<>();
+        Matches matches = new Matches();
+        long delivered = revision;
         long bytes = 0;
         for (Revision next : batch.revisions()) {
             if (next.number() <= revision) {
                 continue;
             }
-            if (bytes > responseBytes(batch) || next.number() > revision + 1) {
+            if (bytes > responseBytes(batch, matches) || next.number() > revision + 1) {
                 deliver(matches);
+                matches = new Matches();
                 bytes = 0;
                 skipTo(next.number() - 1);
             }
-            if (match(next, matches)) {
+            delivered = matches.events.isEmpty() ? revision : delivered;
+            if (matches.add(next, watches)) {
                 revision = next.number();
                 bytes += remember(next);
             } else {
-                matches.clear();
+                matches = new Matches();
                 bytes = 0;
-                revision = matchedAfter;
+                revision = delivered;
                 skipTo(next.number());
             }
         }
@@ -103,69 +145,28 @@ final class LiveEvents {
         skipTo(batch.upTo());
     }
 
-    /// Reports each watch whose range has events in a page, with the revision of the first one.
-    void firstEvents(EventPage page, ObjLongConsumer<V3Watch> receiver) {
-        Map<Group<V3Watch>, Long> first = new LinkedHashMap<>();
-        for (Revision stored : page.revisions()) {
-            for (Event event : stored.events()) {
-                index.visit(event.getKv().getKey(), group -> first.putIfAbsent(group, stored.number()));
-            }
+    private boolean matchRecent(WatchSet joining, long from, Matches matches) {
+        if (recent.isEmpty()
+                || from < recent.getFirst().number()
+                || from <= context.log().state().compactRevision()) {
+            return false;
         }
-        first.forEach((group, number) -> group.members().forEach(watch -> receiver.accept(watch, number)));
-    }
-
-    /// Whether a watch can continue at a revision without reading the store.
-    boolean hasAllFrom(long from) {
-        return from >= (recent.isEmpty() ? revision + 1 : recent.getFirst().number());
-    }
-
-    /// The events from a revision on, with `prev_kv`; null if they are not in memory.
-    @Nullable
-    EventPage recent(KeyRange range, long from) {
-        if (!hasAllFrom(from)) {
-            return null;
-        }
-        List<Revision> found = new ArrayList<>();
-        for (Revision candidate : recent.reversed()) {
-            if (candidate.number() < from) {
-                break;
-            }
-            List<Event> events = candidate.events().stream()
-                    .filter(event -> range.contains(event.getKv().getKey()))
-                    .toList();
-            if (!events.isEmpty()) {
-                found.add(new Revision(candidate.number(), events));
-            }
-        }
-        return new EventPage(found.reversed(), Math.max(from, revision + 1), 0);
-    }
-
-    private long responseBytes(RevisionInbox.Batch batch) {
-        if (batch.revisions().size() > SMALL_BACKLOG) {
-            return RESPONSE_BYTES;
-        }
-        return audience > SMALL_AUDIENCE ? LARGE_AUDIENCE_BYTES : 0;
-    }
-
-    /// False if there are too many matches.
-    private boolean match(Revision next, Map<Group<V3Watch>, List<Event>> matches) {
-        if (matches.isEmpty()) {
-            matchCount = 0;
-            audience = 0;
-            matchedAfter = revision;
-        }
-        for (Event event : next.events()) {
-            index.visit(event.getKv().getKey(), group -> {
-                List<Event> events = matches.computeIfAbsent(group, _ -> new ArrayList<>());
-                audience += events.isEmpty() ? group.members().size() : 0;
-                events.add(event);
-                matchCount++;
-            });
-            if (matchCount > MAX_MATCHES) {
+        List<Revision> missed = recent.reversed().stream()
+                .takeWhile(candidate -> candidate.number() >= from)
+                .toList();
+        for (Revision next : missed.reversed()) {
+            if (!matches.add(next, joining)) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static long responseBytes(RevisionInbox.Batch batch, Matches matches) {
+        if (batch.revisions().size() > SMALL_BACKLOG) {
+            return RESPONSE_BYTES;
+        }
+        return matches.audience > SMALL_AUDIENCE ? LARGE_AUDIENCE_BYTES : 0;
     }
 
     private long remember(Revision next) {
@@ -178,26 +179,26 @@ final class LiveEvents {
         return bytes;
     }
 
-    private void deliver(Map<Group<V3Watch>, List<Event>> matches) {
-        if (matches.isEmpty()) {
+    private void deliver(Matches matches) {
+        if (matches.events.isEmpty()) {
             return;
         }
         ResponseHeader header = context.header(revision);
-        matches.forEach((group, events) -> {
-            List<Event> plain = null;
+        matches.events.forEach((group, events) -> {
+            if (!group.interest().prevKv()) {
+                events.replaceAll(V3Watch::withoutPrevKv);
+            }
+            LoadedEvents shared = null;
             for (V3Watch watch : group.members()) {
-                if (watch.lagging) {
-                    continue;
-                }
-                if (watch.prevKv) {
-                    watch.session.offer(watch, events, header);
-                } else {
-                    plain = plain == null ? V3Watch.withoutPrevKv(events) : plain;
-                    watch.session.offer(watch, plain, header);
+                List<Event> own = watch.lagging ? List.of() : watch.select(events);
+                if (own.size() == events.size()) {
+                    shared = shared == null ? usage.batch(events, watch.interest) : shared;
+                    watch.session.offer(watch, shared, header);
+                } else if (!own.isEmpty()) {
+                    watch.session.offer(watch, usage.batch(own, watch.interest), header);
                 }
             }
         });
-        matches.clear();
     }
 
     /// Passes over revisions that only the store has.
@@ -209,6 +210,10 @@ final class LiveEvents {
         revision = last;
         recent.clear();
         recentBytes = 0;
-        gaps.add(watches.keySet().stream().filter(watch -> watch.isAt(last - 1)).toList(), first);
+        for (V3Watch watch : watches.watches()) {
+            if (watch.isAt(last - 1)) {
+                watch.session.backlog().add(watch, first);
+            }
+        }
     }
 }

@@ -11,9 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the key ranges that contain a key, in logarithmic time for each. It is an interval tree, balanced as a treap.
 final class RangeIndex<T> {
-    /// The members that have the same range.
+    /// The members that have the same interest.
     static final class Group<T> {
         private final Set<T> members = LinkedHashSet.newLinkedHashSet(1);
+        private final Interest interest;
         private final byte[] start;
         private final byte @Nullable [] end;
         private final long priority;
@@ -21,12 +22,18 @@ final class RangeIndex<T> {
         private @Nullable Group<T> left;
         private @Nullable Group<T> right;
 
-        private Group(KeyRange range, long priority) {
+        private Group(Interest interest, long priority) {
+            this.interest = interest;
+            KeyRange range = interest.range();
             ByteString rangeEnd = range.end();
             this.start = range.start().toByteArray();
             this.end = rangeEnd == null ? null : rangeEnd.toByteArray();
             this.highestEnd = end;
             this.priority = priority;
+        }
+
+        Interest interest() {
+            return interest;
         }
 
         /// In the order in which they were added.
@@ -36,7 +43,8 @@ final class RangeIndex<T> {
 
         private int compareTo(Group<T> other) {
             int order = Arrays.compareUnsigned(start, other.start);
-            return order != 0 ? order : compareEnds(end, other.end);
+            order = order != 0 ? order : compareEnds(end, other.end);
+            return order != 0 ? order : Integer.compare(interest.options(), other.interest.options());
         }
 
         private Group<T> withChildren(@Nullable Group<T> newLeft, @Nullable Group<T> newRight) {
@@ -61,8 +69,8 @@ final class RangeIndex<T> {
     }
 
     /// Returns the group to pass to [#remove].
-    Group<T> add(KeyRange range, T member) {
-        Group<T> fresh = new Group<>(range, random.getAsLong());
+    Group<T> add(Interest interest, T member) {
+        Group<T> fresh = new Group<>(interest, random.getAsLong());
         Group<T> group = root;
         for (int order; group != null && (order = fresh.compareTo(group)) != 0; ) {
             group = order < 0 ? group.left : group.right;

@@ -3,30 +3,28 @@ package io.muster.api.v3.watch;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.WatchCreateRequest;
-import io.muster.grpc.v3.WatchCreateRequest.FilterType;
 import io.muster.mvcc.api.KeyRange;
-import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// One watch of a stream.
 final class V3Watch {
     final WatchSession session;
     final long id;
-    final KeyRange range;
+    final Interest interest;
     final Identity identity;
-    final boolean prevKv;
-    final boolean fragment;
     final boolean progressNotify;
-    private final boolean noPut;
-    private final boolean noDelete;
 
-    /// No earlier revision may be sent. A lagging watch continues exactly here.
+    /// No earlier revision may be sent. A lagging watch enters a pass exactly here.
     long next;
 
-    /// Where it continues within revision [#next], if that is read in parts.
-    int nextChange;
-
     boolean lagging;
+
+    /// Null unless it lags and its client is ready.
+    HistoryPasses.@Nullable Pass pass;
+
+    /// Its batches of events in the stream's outbox.
+    int queued;
 
     /// Whether it had no event in this interval of progress notifications.
     boolean idle = true;
@@ -34,13 +32,9 @@ final class V3Watch {
     V3Watch(WatchSession session, long id, KeyRange range, Identity identity, WatchCreateRequest request, long start) {
         this.session = session;
         this.id = id;
-        this.range = range;
+        this.interest = Interest.of(range, request);
         this.identity = identity;
-        this.prevKv = request.getPrevKv();
-        this.fragment = request.getFragment();
         this.progressNotify = request.getProgressNotify();
-        this.noPut = request.getFiltersList().contains(FilterType.NOPUT);
-        this.noDelete = request.getFiltersList().contains(FilterType.NODELETE);
         this.next = start;
     }
 
@@ -50,33 +44,20 @@ final class V3Watch {
         return !lagging && next <= revision + 1;
     }
 
-    /// The events that pass the filters and are not before [#next].
+    /// The events that are not before [#next].
     List<Event> select(List<Event> events) {
-        if (!noPut && !noDelete && (events.isEmpty() || revision(events.getFirst()) >= next)) {
-            return events;
+        int first = 0;
+        while (first < events.size() && revision(events.get(first)) < next) {
+            first++;
         }
-        List<Event> selected = new ArrayList<>();
-        for (Event event : events) {
-            if (revision(event) >= next && !filtersOut(event)) {
-                selected.add(event);
-            }
-        }
-        return selected;
-    }
-
-    boolean filtersOut(Event event) {
-        return event.getType() == Event.EventType.PUT ? noPut : noDelete;
+        return first == 0 ? events : List.copyOf(events.subList(first, events.size()));
     }
 
     static long revision(Event event) {
         return event.getKv().getModRevision();
     }
 
-    static List<Event> withoutPrevKv(List<Event> events) {
-        List<Event> plain = new ArrayList<>(events.size());
-        for (Event event : events) {
-            plain.add(event.hasPrevKv() ? event.toBuilder().clearPrevKv().build() : event);
-        }
-        return plain;
+    static Event withoutPrevKv(Event event) {
+        return event.hasPrevKv() ? event.toBuilder().clearPrevKv().build() : event;
     }
 }

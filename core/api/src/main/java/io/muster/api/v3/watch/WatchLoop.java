@@ -26,7 +26,7 @@ final class WatchLoop implements Executor {
     private final WatchUsage usage;
     private final RevisionInbox inbox;
     private final LiveEvents live;
-    private final HistoryReads history;
+    private final HistoryPasses history;
     private final Set<WatchSession> sessions = new LinkedHashSet<>();
     private final Set<WatchSession> awaitingProgress = new LinkedHashSet<>();
     private final long leaderlessNanos;
@@ -37,10 +37,10 @@ final class WatchLoop implements Executor {
     WatchLoop(V3Context context, long heapBytes) {
         this.context = context;
         this.thread = context.scheduler().newLoop("v3-watch", this::failed);
-        this.usage = new WatchUsage(heapBytes, context.meters());
+        this.usage = new WatchUsage(heapBytes, context.settings().maxRequestBytes(), context.meters());
         this.inbox = new RevisionInbox(usage.maxQueuedBytes, () -> execute(this::dispatch));
-        this.live = new LiveEvents(context, new GapScan(context, this));
-        this.history = new HistoryReads(context, this);
+        this.live = new LiveEvents(context, usage);
+        this.history = new HistoryPasses(context, this);
         // etcd waits two to three election timeouts. The least lease TTL is one and a half, rounded up.
         this.leaderlessNanos = TimeUnit.SECONDS.toNanos(context.settings().minLeaseTtl()) * 3 / 2;
         context.log().subscribe(inbox);
@@ -85,7 +85,7 @@ final class WatchLoop implements Executor {
         return live;
     }
 
-    HistoryReads history() {
+    HistoryPasses history() {
         return history;
     }
 

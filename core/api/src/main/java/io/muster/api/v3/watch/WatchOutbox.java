@@ -1,14 +1,12 @@
 package io.muster.api.v3.watch;
 
-import com.google.protobuf.CodedOutputStream;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Responses;
-import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.WatchResponse;
 import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Queue;
-import java.util.function.Consumer;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /// The responses of one stream that its transport is not ready for. They leave in order, so progress never overtakes
@@ -20,80 +18,82 @@ final class WatchOutbox {
     /// The heap that a response takes besides its content.
     private static final int RESPONSE_BYTES = 128;
 
-    /// What etcd adds to `--max-request-bytes` for the size of a fragment.
-    private static final long FRAGMENT_ALLOWANCE = 512 << 10;
-
     private sealed interface Item {}
 
-    private record Queued(WatchResponse response) implements Item {
+    /// A response without events.
+    private record Notice(WatchResponse response) implements Item {
         long bytes() {
-            return RESPONSE_BYTES
-                    + Math.max(response.getSerializedSize(), RevisionInbox.bytes(response.getEventsList()));
+            return (long) RESPONSE_BYTES + response.getSerializedSize();
         }
     }
+
+    /// @param bytes what it counts against this stream's limit
+    private record Events(V3Watch watch, EventBatch batch, ResponseHeader header, long bytes) implements Item {}
 
     private record Turn(Runnable task) implements Item {}
 
     private final V3Responses<WatchResponse> responses;
     private final WatchUsage usage;
     private final Queue<Item> items = new ArrayDeque<>(2);
-    private final long fragmentBytes;
-    private @Nullable Queue<Item> held;
+
+    /// The responses that the transport reads from a view.
+    private final AtomicInteger streaming = new AtomicInteger();
+
+    /// The batch of the last queued events. Further watches of this stream share its memory.
+    private @Nullable EventBatch newest;
+
+    /// How many fragments of the first item were sent.
+    private int sentFragments;
+
     private long bytes;
+    private int storedItems;
+    private boolean moved;
     private boolean closed;
 
-    WatchOutbox(V3Responses<WatchResponse> responses, WatchUsage usage, int maxRequestBytes) {
+    WatchOutbox(V3Responses<WatchResponse> responses, WatchUsage usage) {
         this.responses = responses;
         this.usage = usage;
-        this.fragmentBytes = maxRequestBytes + FRAGMENT_ALLOWANCE;
     }
 
-    /// Whether the client has taken all earlier responses.
-    private boolean isReady() {
-        return held == null && items.isEmpty() && responses.isReady();
-    }
-
-    /// Whether more events may be sent.
+    /// Whether a response that the client can do without may be sent.
     boolean hasRoom() {
-        return (bytes < MAX_BYTES && usage.queuedBytes < usage.maxQueuedBytes) || isReady();
+        return (bytes < MAX_BYTES && usage.mayQueue(RESPONSE_BYTES)) || isReady();
     }
 
+    /// Sends a response without events.
     void send(WatchResponse response) {
-        if (isReady()) {
-            transmit(response);
+        if (closed) {
             return;
         }
-        Queued queued = new Queued(response);
-        count(queued, 1);
-        add(queued);
+        if (isReady()) {
+            responses.send(response);
+            return;
+        }
+        Notice notice = new Notice(response);
+        count(notice.bytes(), notice.bytes());
+        add(notice);
     }
 
-    /// Sends events in one response, or in fragments if the watch allows that.
-    ///
-    /// @param more whether the last revision continues in a later call
-    void sendEvents(V3Watch watch, List<Event> events, ResponseHeader header, boolean more) {
-        watch.idle = false;
-        WatchResponse.Builder part =
-                WatchResponse.newBuilder().setHeader(header).setWatchId(watch.id);
-        if (!watch.fragment) {
-            send(part.addAllEvents(events).build());
-            return;
+    /// Sends events; false if there is no memory for them.
+    boolean offer(V3Watch watch, LoadedEvents events, ResponseHeader header) {
+        boolean ready = isReady();
+        boolean fits = ready
+                ? events.isSmall() || usage.maySend(events.addedBytes())
+                : (bytes < MAX_BYTES || events.equals(newest)) && usage.mayQueue(RESPONSE_BYTES + events.addedBytes());
+        if (fits) {
+            send(watch, events, header, ready);
         }
-        long emptySize = part.setFragment(true).build().getSerializedSize();
-        long size = emptySize;
-        // Like an unsplit response, all fragments go to a ready transport, which has its own limit of memory.
-        Consumer<WatchResponse> sink = isReady() ? this::transmit : this::send;
-        for (Event event : events) {
-            int eventSize = CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
-            if (part.getEventsCount() > 0 && size + eventSize >= fragmentBytes) {
-                sink.accept(part.build());
-                part.clearEvents();
-                size = emptySize;
-            }
-            part.addEvents(event);
-            size += eventSize;
+        return fits;
+    }
+
+    /// Sends events from the store; false if the client is behind. They need none of the member's memory for watches,
+    /// so a client that has taken its responses always gets them.
+    boolean offer(V3Watch watch, StoredEvents events, ResponseHeader header) {
+        boolean fits = watch.queued == 0 && bytes < MAX_BYTES;
+        if (fits) {
+            send(watch, events, header, isReady());
         }
-        sink.accept(part.setFragment(more).build());
+        return fits;
     }
 
     /// Runs a task once the client has taken the responses so far. The task must not send.
@@ -101,40 +101,37 @@ final class WatchOutbox {
         add(new Turn(task));
     }
 
-    /// Holds back what is sent from here on, until [#resume].
-    void pause() {
-        if (held == null) {
-            held = new ArrayDeque<>();
-        }
-    }
-
-    /// Whether [#hasRoom] is true for a task of [#despitePause].
-    boolean hasRoomDespitePause() {
-        return hasRoom() || (items.isEmpty() && responses.isReady());
-    }
-
-    /// Lets what a task sends overtake what is held back.
-    void despitePause(Runnable task) {
-        Queue<Item> aside = held;
-        held = null;
-        task.run();
-        held = aside;
-    }
-
-    void resume() {
-        if (held != null) {
-            items.addAll(held);
-            held = null;
-            flush();
-        }
+    /// Whether queued events keep a view open, and the client has taken nothing since the last call. The transport
+    /// has its own patience while it sends from a view.
+    boolean isStalledOnView() {
+        boolean stalled = !moved && storedItems > 0 && streaming.get() == 0;
+        moved = storedItems == 0;
+        return stalled;
     }
 
     void flush() {
         while (!items.isEmpty() && (closed || responses.isReady())) {
-            switch (items.remove()) {
-                case Queued queued -> {
-                    count(queued, -1);
-                    transmit(queued.response());
+            moved = true;
+            Item item = items.element();
+            if (item instanceof Events events && !closed) {
+                transmit(events.watch(), events.batch(), sentFragments++, events.header());
+                if (sentFragments < events.batch().responses()) {
+                    continue;
+                }
+            }
+            sentFragments = 0;
+            items.remove();
+            switch (item) {
+                case Notice notice -> {
+                    count(-notice.bytes(), -notice.bytes());
+                    if (!closed) {
+                        responses.send(notice.response());
+                    }
+                }
+                case Events events -> {
+                    count(events, -1);
+                    events.batch().release();
+                    newest = events.batch().equals(newest) ? null : newest;
                 }
                 case Turn turn -> turn.task().run();
             }
@@ -144,25 +141,66 @@ final class WatchOutbox {
     /// Drops all responses, also later ones. Tasks still run.
     void close() {
         closed = true;
-        resume();
         flush();
+    }
+
+    /// Whether the client has taken all earlier responses.
+    private boolean isReady() {
+        return items.isEmpty() && responses.isReady();
+    }
+
+    private void send(V3Watch watch, EventBatch batch, ResponseHeader header, boolean ready) {
+        watch.idle = false;
+        if (ready && !closed && batch.responses() == 1) {
+            transmit(watch, batch, 0, header);
+            return;
+        }
+        Events events =
+                new Events(watch, batch, header, RESPONSE_BYTES + (batch.equals(newest) ? 0 : batch.heapBytes()));
+        newest = batch;
+        batch.retain();
+        count(events, 1);
+        add(events);
     }
 
     private void add(Item item) {
-        (held == null ? items : held).add(item);
+        items.add(item);
         flush();
     }
 
-    private void transmit(WatchResponse response) {
-        if (!closed) {
-            usage.sentEvents.addAndGet(response.getEventsCount());
-            responses.send(response);
+    private void transmit(V3Watch watch, EventBatch batch, int number, ResponseHeader header) {
+        usage.sentEvents.addAndGet(batch.events(number));
+        V3Reply<WatchResponse> reply = batch.reply(
+                number,
+                WatchResponse.newBuilder()
+                        .setHeader(header)
+                        .setWatchId(watch.id)
+                        .setFragment(number + 1 < batch.responses()));
+        responses.send(batch instanceof StoredEvents ? tracked(reply) : reply);
+    }
+
+    private V3Reply<WatchResponse> tracked(V3Reply<WatchResponse> reply) {
+        streaming.incrementAndGet();
+        return new V3Reply<>(reply.outline(), () -> {
+            streaming.decrementAndGet();
+            reply.release().run();
+        });
+    }
+
+    private void count(Events events, int sign) {
+        EventBatch batch = events.batch();
+        boolean stored = batch instanceof StoredEvents;
+        // Loaded events account for themselves.
+        count(sign * events.bytes(), sign * (stored ? events.bytes() : RESPONSE_BYTES));
+        storedItems += stored ? sign : 0;
+        events.watch().queued += sign;
+        for (int i = 0; i < batch.responses(); i++) {
+            usage.queuedEvents.addAndGet(sign * batch.events(i));
         }
     }
 
-    private void count(Queued queued, long sign) {
-        bytes += sign * queued.bytes();
-        usage.queuedBytes += sign * queued.bytes();
-        usage.queuedEvents.addAndGet(sign * queued.response().getEventsCount());
+    private void count(long ofStream, long ofMember) {
+        bytes += ofStream;
+        usage.heldBytes.addAndGet(ofMember);
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.grpc.log.Identity;
-import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchResponse;
@@ -29,6 +28,13 @@ final class WatchSession {
 
     private static final int MAX_COMPACTED_IDS = 64;
 
+    /// An open view keeps compacted history on disk, so a client that reads nothing may not keep one forever.
+    private static final Duration STALL = Duration.ofMinutes(5);
+
+    private static final V3Error STALLED = new V3Error(
+            V3Error.Code.UNAVAILABLE,
+            "this client has read nothing for " + STALL.toMinutes() + " minutes; resume the watches on a new stream");
+
     private final V3Context context;
     private final WatchLoop loop;
     private final WatchUsage usage;
@@ -43,6 +49,7 @@ final class WatchSession {
 
     private final long notifyNanos;
     private long notifyAt;
+    private long stallCheckAt;
     private long nextId;
     private long weight;
     private boolean closed;
@@ -56,12 +63,13 @@ final class WatchSession {
         this.usage = loop.usage();
         this.responses = responses;
         this.requiresLeader = requiresLeader;
-        this.outbox = new WatchOutbox(responses, usage, context.settings().maxRequestBytes());
-        this.backlog = new WatchBacklog(context, loop, this, outbox);
+        this.outbox = new WatchOutbox(responses, usage);
+        this.backlog = new WatchBacklog(loop, outbox);
         Duration interval = context.settings().progressNotifyInterval();
         long nanos = (interval.isPositive() ? interval : V3Settings.DEFAULT.progressNotifyInterval()).toNanos();
         // The jitter spreads the notifications of clients that connected together.
         this.notifyNanos = nanos + Math.floorMod(context.scheduler().random(), nanos / 10 + 1);
+        this.stallCheckAt = context.scheduler().nanoTime();
         this.notifyAt = context.scheduler().nanoTime() + notifyNanos;
     }
 
@@ -83,9 +91,8 @@ final class WatchSession {
         watches.put(id, watch);
         weight += WatchUsage.weight(range);
         usage.watches.incrementAndGet();
-        loop.live().add(watch);
         outbox.send(response(id, revision).setCreated(true).build());
-        if (start <= loop.live().revision()) {
+        if (!loop.live().join(watch)) {
             backlog.add(watch, start);
         }
     }
@@ -117,10 +124,6 @@ final class WatchSession {
         }
     }
 
-    void cancel(V3Watch watch, V3Error error) {
-        end(watch, response(watch.id).setCancelReason(reason(error)));
-    }
-
     void compacted(V3Watch watch, long compactRevision) {
         if (watch.lagging) {
             compactedIds.add(watch.id);
@@ -129,6 +132,7 @@ final class WatchSession {
             }
             // No revision in the header, as in etcd: there is none to resume from.
             end(watch, response(watch.id, 0).setCompactRevision(compactRevision));
+            answerProgress();
         }
     }
 
@@ -142,7 +146,7 @@ final class WatchSession {
     ///
     /// @return whether it continues
     boolean checkAccess(V3Watch watch) {
-        V3Error denied = context.checkRead(watch.identity, watch.range);
+        V3Error denied = context.checkRead(watch.identity, watch.interest.range());
         if (denied != null) {
             demandNewStream(denied);
         }
@@ -184,6 +188,12 @@ final class WatchSession {
         if (leaderLost && requiresLeader) {
             fail(V3Error.NO_LEADER);
         }
+        if (now - stallCheckAt >= 0) {
+            stallCheckAt = now + STALL.toNanos();
+            if (outbox.isStalledOnView()) {
+                fail(STALLED);
+            }
+        }
         if (now - notifyAt < 0) {
             return;
         }
@@ -198,17 +208,11 @@ final class WatchSession {
         }
     }
 
-    /// Sends new events of a synced watch, or lets it lag if the client is too slow.
-    void offer(V3Watch watch, List<Event> candidates, ResponseHeader header) {
-        List<Event> events = watch.select(candidates);
-        if (events.isEmpty()) {
-            return;
-        }
+    /// Sends new events of a synced watch, or lets it lag if there is no room for them.
+    void offer(V3Watch watch, LoadedEvents events, ResponseHeader header) {
         // A watch without permission is ended from the backlog, because the caller iterates over the watches.
-        if (outbox.hasRoom() && context.checkRead(watch.identity, watch.range) == null) {
-            outbox.sendEvents(watch, events, header, false);
-        } else {
-            backlog.add(watch, V3Watch.revision(events.getFirst()));
+        if (context.checkRead(watch.identity, watch.interest.range()) != null || !outbox.offer(watch, events, header)) {
+            backlog.add(watch, events.firstRevision());
         }
     }
 
@@ -285,10 +289,11 @@ final class WatchSession {
     /// Ends a watch, unless it has ended already.
     private void end(V3Watch watch, WatchResponse.Builder response) {
         if (watches.remove(watch.id, watch)) {
-            backlog.remove(watch, () -> outbox.send(response.setCanceled(true).build()));
+            backlog.remove(watch);
+            outbox.send(response.setCanceled(true).build());
             loop.live().remove(watch);
-            weight -= WatchUsage.weight(watch.range);
-            usage.member.leave(WatchUsage.weight(watch.range));
+            weight -= WatchUsage.weight(watch.interest.range());
+            usage.member.leave(WatchUsage.weight(watch.interest.range()));
             usage.watches.decrementAndGet();
         }
     }

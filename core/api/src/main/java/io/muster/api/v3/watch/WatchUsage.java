@@ -5,8 +5,10 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.admission.Budget;
 import io.muster.common.os.HeapShare;
+import io.muster.grpc.v3.Event;
 import io.muster.http.server.Limit;
 import io.muster.mvcc.api.KeyRange;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// What the watches of a member use: their limits, which follow from the heap, and their metrics.
@@ -16,6 +18,15 @@ final class WatchUsage {
 
     /// The bytes of `key` and `range_end` that fit into [#WATCH_BYTES], which holds them twice.
     private static final int KEY_BYTES = 256;
+
+    /// What etcd adds to `--max-request-bytes` for the size of a fragment.
+    private static final long FRAGMENT_ALLOWANCE = 512 << 10;
+
+    /// The most that a response takes besides its events.
+    private static final int HEAD_BYTES = 64;
+
+    /// Larger events leave some memory to the others, because a stalled client keeps them.
+    private static final int ORDINARY_BYTES = 256 << 10;
 
     final AtomicLong streams;
     final AtomicLong watches;
@@ -29,26 +40,44 @@ final class WatchUsage {
     /// Half of the member's limit, so that one client cannot take all.
     final long perStream;
 
-    /// The limit of [#queuedBytes], and that of the revisions that wait for the loop.
+    /// The limit of [#heldBytes], and that of the revisions that wait for the loop.
     final long maxQueuedBytes;
 
-    /// The limit of one revision's events for a watch that does not allow fragments.
-    final long maxRevisionBytes;
+    /// The memory of the responses that wait for their clients, on all streams. Transports release it on any thread.
+    final AtomicLong heldBytes = new AtomicLong();
 
-    /// The responses that wait for their clients, on all streams.
-    long queuedBytes;
+    private final long fragmentBytes;
 
-    WatchUsage(long heapBytes, MeterRegistry meters) {
+    WatchUsage(long heapBytes, int maxRequestBytes, MeterRegistry meters) {
+        fragmentBytes = maxRequestBytes + FRAGMENT_ALLOWANCE - HEAD_BYTES;
         long most = HeapShare.V3_WATCHES.of(heapBytes) / WATCH_BYTES;
         member = new Limit("v3-watches", "its limit of " + most + " v3 watches", most, meters);
         perStream = most / 2;
         maxQueuedBytes = HeapShare.V3_WATCH_RESPONSES.of(heapBytes);
-        maxRevisionBytes = HeapShare.V3_WATCH_REVISION.of(heapBytes);
         streams = gauge("watch_stream_total", "Open watch streams.", meters);
         watches = gauge("watcher_total", "Watches on all streams.", meters);
         lagging = gauge("slow_watcher_total", "Watches that are behind the store.", meters);
         sentEvents = gauge("events_total", "Events sent to watches.", meters);
         queuedEvents = gauge("pending_events_total", "Events that wait for their clients.", meters);
+    }
+
+    /// Whether there is memory for events whose client is ready.
+    boolean maySend(long bytes) {
+        return bytes == 0 || heldBytes.get() + bytes <= maxQueuedBytes / 8 * (bytes > ORDINARY_BYTES ? 7 : 8);
+    }
+
+    /// Whether there is memory for a response whose client is not ready. Such clients cannot take all of it.
+    boolean mayQueue(long bytes) {
+        return heldBytes.get() + bytes <= maxQueuedBytes / 4 * 3;
+    }
+
+    /// The size of events at which a response is split into fragments.
+    long responseBytes(Interest interest) {
+        return interest.fragment() ? fragmentBytes : Long.MAX_VALUE;
+    }
+
+    LoadedEvents batch(List<Event> events, Interest interest) {
+        return new LoadedEvents(events, responseBytes(interest), this);
     }
 
     /// How many watches one counts as: more than one if its keys are long.

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.api.v3.TestClient;
 import io.muster.api.v3.TestStream;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.watch.ManualMember;
 import io.muster.grpc.v3.CampaignRequest;
 import io.muster.grpc.v3.CampaignResponse;
@@ -20,6 +21,7 @@ import io.muster.grpc.v3.ResignResponse;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -60,6 +62,15 @@ class V3ElectionServiceTest {
         assertEquals(leader, lead(leader.getLease(), "one"));
         assertEquals(leader, lead(leader.getLease(), "two"));
         assertEquals("two@3", text(client.call(ELECTION, LeaderResponse.class)));
+    }
+
+    @Test
+    void campaignTakesAValueAsLargeAsAPut() {
+        String large = "x".repeat(1_400_000);
+        LeaderKey leader = lead(0, large + "1");
+        assertEquals(leader, lead(leader.getLease(), large + "1"));
+        assertEquals(leader, lead(leader.getLease(), large + "2"));
+        assertEquals("2@3", text(client.call(ELECTION, LeaderResponse.class)).replace(large, ""));
     }
 
     @Test
@@ -135,6 +146,37 @@ class V3ElectionServiceTest {
         client.put(key + "1", "news");
         member.delete(key + "1", "");
         assertEquals(List.of("news@5", "waiting@6"), received(observer));
+    }
+
+    @Test
+    void observerGetsLargeValuesFromTheStore() {
+        String large = "x".repeat(1_000_000);
+        LeaderKey leader = lead(0, large);
+        List<V3Reply<LeaderResponse>> replies = new ArrayList<>();
+        var observer = client.open(LeaderRequest.class, LeaderResponse.class);
+        observer.divert(replies::add);
+        observer.request(ELECTION);
+        member.log.bySnapshot(() -> List.of(large + "2", large + "3", "small")
+                .forEach(value -> client.call(proclamation(leader, value), ProclaimResponse.class)));
+        member.run();
+
+        assertTrue(replies.stream().allMatch(reply -> reply.outline().heapBytes() < 1000));
+        assertEquals(
+                List.of("@2", "2@3", "3@4", "small@5"),
+                replies.stream()
+                        .map(reply -> text(reply.takeWhole()).replace(large, ""))
+                        .toList());
+    }
+
+    @Test
+    void observerFindsItsLeaderInAHugeRevision() {
+        for (int i = 0; i < 10; i++) {
+            client.put("boss/" + (9 - i) + "x".repeat(500_000), "value" + i);
+        }
+        client.put("boss/z", "last");
+        var observer = observe();
+        member.delete("boss/", "boss/z");
+        assertEquals(List.of("value0@12", "last@13"), received(observer));
     }
 
     private TestStream<LeaderRequest, LeaderResponse> observe() {

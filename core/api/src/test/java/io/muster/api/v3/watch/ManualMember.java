@@ -5,6 +5,7 @@ import static io.muster.api.v3.TestClient.bytes;
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.api.v3.TestClient;
+import io.muster.api.v3.call.Readers;
 import io.muster.api.v3.call.V3Call;
 import io.muster.api.v3.call.V3Client;
 import io.muster.api.v3.call.V3Context;
@@ -48,6 +49,9 @@ public final class ManualMember implements V3Dispatcher {
     boolean loopPaused;
     boolean readersPaused;
 
+    /// The rows that were read from the store, with one more for each KiB.
+    long rowsRead;
+
     /// What a transport would wait for before it passes on another request.
     CompletableFuture<Void> lastTake = CompletableFuture.allOf();
 
@@ -60,7 +64,7 @@ public final class ManualMember implements V3Dispatcher {
     }
 
     public ManualMember(long heapBytes) {
-        var context = new V3Context(view(), log, V3Settings.DEFAULT, scheduler, scheduler.readers::add, meters);
+        var context = new V3Context(view(), log, V3Settings.DEFAULT, scheduler, readers(), meters);
         var kv = new V3KvService(context);
         var leases = new V3LeaseService(context);
         watches = new V3WatchService(
@@ -155,6 +159,20 @@ public final class ManualMember implements V3Dispatcher {
             public void halfClosed() {
                 requests.halfClosed();
                 run();
+            }
+        };
+    }
+
+    private Readers readers() {
+        return new Readers() {
+            @Override
+            public void execute(Runnable task) {
+                scheduler.readers.add(task);
+            }
+
+            @Override
+            public void worked(int rows) {
+                rowsRead += rows;
             }
         };
     }

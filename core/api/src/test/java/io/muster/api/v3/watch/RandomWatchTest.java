@@ -32,7 +32,8 @@ class RandomWatchTest {
     private final ManualMember member = new ManualMember(16 << 20);
     private final List<Change> history = new ArrayList<>();
     private final TreeSet<String> keys = new TreeSet<>();
-    private final List<Client> clients = Stream.generate(Client::new).limit(3).toList();
+    private final List<Client> clients =
+            new ArrayList<>(Stream.generate(Client::new).limit(3).toList());
     private long nextId = 1;
     private int events;
 
@@ -45,6 +46,7 @@ class RandomWatchTest {
         for (int step = 0; step < 2500; step++) {
             act(random, clients.get(random.nextInt(clients.size())));
             clients.forEach(Client::check);
+            clients.replaceAll(this::unlessStalled);
         }
         member.loopPaused = false;
         member.readersPaused = false;
@@ -63,6 +65,15 @@ class RandomWatchTest {
         for (String metric : List.of("watcher", "slow_watcher", "pending_events", "watch_stream")) {
             assertEquals(0, member.metric(metric), metric);
         }
+    }
+
+    /// A client that has read nothing for minutes may lose its stream.
+    private Client unlessStalled(Client client) {
+        if (!client.watching.stream.hasEnded()) {
+            return client;
+        }
+        assertTrue(client.watching.stream.awaitEnd().orElseThrow().text().contains("has read nothing"));
+        return new Client();
     }
 
     private void act(Random random, Client client) {

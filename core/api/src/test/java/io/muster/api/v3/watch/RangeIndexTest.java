@@ -24,7 +24,8 @@ class RangeIndexTest {
                 index.remove(gone.group(), gone.id());
             } else {
                 KeyRange range = random.nextBoolean() ? KeyRange.single(key()) : KeyRange.of(key(), key());
-                entries.add(new Entry(id, range, index.add(range, id)));
+                entries.add(new Entry(
+                        id, range, index.add(new Interest(range, false, false, random.nextBoolean(), false), id)));
             }
             ByteString key = key();
             assertEquals(
@@ -40,7 +41,8 @@ class RangeIndexTest {
     @Test
     void staysBalancedWithAscendingKeys() {
         for (int id = 100_000; id < 150_000; id++) {
-            index.add(KeyRange.single(ByteString.copyFromUtf8("k" + id)), id);
+            KeyRange key = KeyRange.single(ByteString.copyFromUtf8("k" + id));
+            index.add(new Interest(key, false, false, false, false), id);
         }
         assertEquals(List.of(149_999), find(ByteString.copyFromUtf8("k149999")));
     }

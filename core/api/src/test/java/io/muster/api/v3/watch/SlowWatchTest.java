@@ -4,11 +4,19 @@ import static io.muster.api.v3.watch.Watching.key;
 import static io.muster.api.v3.watch.Watching.range;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.api.v3.TestClient;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.grpc.v3.WatchResponse;
+import io.muster.mvcc.api.Outline;
+import io.muster.mvcc.api.V3Error;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +27,7 @@ class SlowWatchTest {
     private static final String LARGE = "x".repeat(100_000);
     private static final String HUGE = "x".repeat(1_000_000);
 
-    private final ManualMember member = new ManualMember(128 << 20);
+    private final ManualMember member = new ManualMember(256 << 20);
     private final TestClient client = member.client;
     private final Watching watching = new Watching(client);
 
@@ -143,27 +151,23 @@ class SlowWatchTest {
 
     @Test
     void laggingWatchesTakeTurns() {
-        put(30, LARGE);
+        put(60, LARGE);
         member.readersPaused = true;
-        watching.create(key("a").setStartRevision(2))
-                .create(key("a").setStartRevision(2))
-                .skip();
+        List<Long> starts = List.of(2L, 22L, 42L);
+        starts.forEach(start -> watching.create(key("a").setStartRevision(start)));
+        watching.skip();
         member.readersPaused = false;
         member.run();
+
         List<WatchResponse> responses = watching.stream.drain();
-        for (long id : List.of(0L, 1L)) {
+        for (long id : List.of(0L, 1L, 2L)) {
             List<WatchResponse> own =
                     responses.stream().filter(each -> each.getWatchId() == id).toList();
-            assertEquals(between(2, 31), revisions(own), "watch " + id);
+            assertEquals(between(starts.get((int) id), 61), revisions(own), "watch " + id);
         }
+        // Each needs at least seven pages, so none has finished before the others began.
         List<Long> ids = responses.stream().map(WatchResponse::getWatchId).toList();
-        assertTrue(ids.size() >= 6, () -> "each watch needs several pages: " + ids);
-        int lead = 0;
-        for (long id : ids) {
-            lead += id == 0 ? 1 : -1;
-            // The first watch may have a page on its way before the second exists.
-            assertTrue(lead >= 0 && lead <= 2, ids::toString);
-        }
+        assertEquals(Set.of(0L, 1L, 2L), Set.copyOf(ids.subList(0, 7)), ids::toString);
     }
 
     @Test
@@ -175,58 +179,116 @@ class SlowWatchTest {
         member.delete("k", "l");
         assertEquals(
                 List.of(
+                        "1@7 -ka=7<2 -kb=7<3 -kc=7<4 -kd=7<5 -ke=7<6",
                         "0@7 -ka=7<2 -kb=7<3 ...",
                         "0@7 -kc=7<4 -kd=7<5 ...",
-                        "0@7 -ke=7<6",
-                        "1@7 -ka=7<2 -kb=7<3 -kc=7<4 -kd=7<5 -ke=7<6"),
+                        "0@7 -ke=7<6"),
                 watching.received());
     }
 
     @Test
-    void hugeRevisionIsJoinedWithinALimit() {
-        putKeys(20);
+    void revisionOfAnySizeArrivesInOneResponse() {
+        putKeys(40);
         Watching all =
                 new Watching(client).create(range("k", "l").setPrevKv(true)).skip();
-        watching.create(range("k", "km").setPrevKv(true)).skip();
+        watching.create(range("kc", "ke").setPrevKv(true)).create(key("kb")).skip();
+        List<V3Reply<WatchResponse>> replies = new ArrayList<>();
+        all.stream.divert(replies::add);
         member.delete("k", "l");
-        assertEquals(
-                List.of(12),
-                watching.stream.drain().stream()
-                        .map(WatchResponse::getEventsCount)
-                        .toList());
-        assertTrue(all.next().contains("the events of revision 22 exceed this server's limit"));
+        client.put("kb", "v");
+
+        assertEquals(List.of("1@42 -kb=42", "0@42 -kc=42<4 -kd=42<5", "1@43 kb=43"), watching.received());
+        Outline<WatchResponse> outline = replies.getFirst().outline();
+        assertInstanceOf(Outline.Listed.class, outline);
+        WatchResponse response = replies.getFirst().takeWhole();
+        assertEquals(Collections.nCopies(40, 42L), revisions(List.of(response)));
+        assertEquals(response.getSerializedSize(), outline.size());
+        assertEquals("0@43 kb=43", Watching.text(replies.get(1).takeWhole()));
     }
 
     @Test
     void nothingComesBetweenTheFragmentsOfAHugeRevision() {
         startHugeRevision();
-        member.readersPaused = false;
+        watching.create(key("a")).cancel(0);
+        watching.stream.setReady(true);
         member.run();
+
         List<WatchResponse> responses = watching.stream.drain();
+        assertEquals("0@22 canceled", Watching.text(responses.removeLast()));
         assertEquals("1@22 created", Watching.text(responses.removeLast()));
         assertEquals(20, revisions(responses).size());
+        assertEquals(10, responses.size());
         assertFalse(responses.removeLast().getFragment());
         assertTrue(responses.stream().allMatch(part -> part.getFragment() && part.getWatchId() == 0));
     }
 
     @Test
-    void cancellationEndsFragmentsBeforeOtherResponses() {
+    void stalledClientCannotKeepAViewForever() {
         startHugeRevision();
-        watching.skip().cancel(0);
-        member.readersPaused = false;
-        member.run();
-        assertEquals(List.of("0@22 canceled", "1@22 created"), watching.received());
+        member.advance(Duration.ofMinutes(6));
+        assertFalse(watching.stream.hasEnded());
+        member.advance(Duration.ofMinutes(6));
+        assertEquals(
+                V3Error.Code.UNAVAILABLE,
+                watching.stream.awaitEnd().orElseThrow().code());
+        assertEquals(0, member.metric("pending_events"));
     }
 
-    /// Leaves watch 0 after the first page of a revision, with a response for watch 1 due.
+    @Test
+    void watchersOfALargeValueShareOnePart() {
+        List<V3Reply<WatchResponse>> replies = new ArrayList<>();
+        for (int i = 0; i < 150; i++) {
+            new Watching(client).create(key("a")).stream.divert(replies::add);
+        }
+        for (int round = 0; round < 10; round++) {
+            put(1, HUGE);
+            assertEquals(150, replies.size());
+            assertEquals(
+                    1,
+                    replies.stream()
+                            .map(reply -> assertInstanceOf(Outline.Shared.class, reply.outline())
+                                    .part())
+                            .distinct()
+                            .count());
+            replies.forEach(reply -> reply.release().run());
+            replies.clear();
+        }
+        assertEquals(0, member.log.views);
+    }
+
+    @Test
+    void clientsThatKeepAllMemoryStarveNobody() {
+        List<V3Reply<WatchResponse>> kept = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            Watching stalled = new Watching(client).create(key("own" + i));
+            stalled.stream.divert(reply -> {
+                kept.add(reply);
+                stalled.stream.setReady(false);
+            });
+            client.put("own" + i, HUGE);
+        }
+        long inMemory = kept.stream()
+                .filter(reply -> reply.outline() instanceof Outline.Shared)
+                .count();
+        assertTrue(inMemory > 0 && inMemory < 5, inMemory + " values in memory");
+
+        watching.create(key("a")).skip();
+        put(5, HUGE);
+        put(5, "v");
+        assertEquals(between(12, 21), revisions(watching.stream.drain()));
+        assertEquals(0, member.metric("slow_watcher"));
+    }
+
+    /// Leaves all fragments of a revision for watch 0 in the outbox.
     private void startHugeRevision() {
         putKeys(20);
         watching.create(range("k", "l").setPrevKv(true).setFragment(true)).skip();
         member.readersPaused = true;
         member.delete("k", "l");
-        member.scheduler.readers.remove().run();
+        watching.stream.setReady(false);
+        member.readersPaused = false;
         member.run();
-        watching.create(key("a"));
+        assertEquals(20, member.metric("pending_events"));
     }
 
     private void put(int times, String value) {
