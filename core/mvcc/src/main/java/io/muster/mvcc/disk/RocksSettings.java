@@ -31,12 +31,22 @@ final class RocksSettings implements AutoCloseable {
     /// and compress in shared blocks.
     private static final int MIN_BLOB_BYTES = 512;
 
+    /// What happens to a file that is mostly deletions.
+    private enum Deletions {
+        /// It is merged without waiting for more writes, which returns its space.
+        MERGED,
+        /// It waits for an ordinary merge, and scans skip its [Tombstones]. During a large delete, each flush would
+        /// otherwise rewrite the table and drop nothing, because readers still see the rows.
+        SKIPPED
+    }
+
     private final Cache cache = new LRUCache(64 * MIB, 3, false, 0.5);
     private final BloomFilter filter = new BloomFilter(10);
-    private final ColumnFamilyOptions scanned = tableOptions(cache, null);
-    private final ColumnFamilyOptions lookedUp = tableOptions(cache, filter);
-    private final ColumnFamilyOptions latest = tiered(tableOptions(cache, filter));
-    private final ColumnFamilyOptions values = tableOptions(cache, filter)
+    private final ColumnFamilyOptions scanned = tableOptions(cache, null, Deletions.MERGED);
+    private final ColumnFamilyOptions lookedUp = tableOptions(cache, filter, Deletions.MERGED);
+    private final ColumnFamilyOptions leases = tableOptions(cache, filter, Deletions.SKIPPED);
+    private final ColumnFamilyOptions latest = tiered(tableOptions(cache, filter, Deletions.SKIPPED));
+    private final ColumnFamilyOptions values = tableOptions(cache, filter, Deletions.MERGED)
             .setEnableBlobFiles(true)
             .setMinBlobSize(MIN_BLOB_BYTES)
             .setBlobFileSize(64 * MIB)
@@ -86,7 +96,8 @@ final class RocksSettings implements AutoCloseable {
             case VALUES -> values;
             case LATEST -> latest;
             case VERSIONS, REVISIONS -> scanned;
-            case META, LEASES, AUTH -> lookedUp;
+            case LEASES -> leases;
+            case META, AUTH -> lookedUp;
         };
     }
 
@@ -106,7 +117,7 @@ final class RocksSettings implements AutoCloseable {
     }
 
     /// @param filter null for a table that is never read by single keys
-    private static ColumnFamilyOptions tableOptions(Cache cache, @Nullable BloomFilter filter) {
+    private static ColumnFamilyOptions tableOptions(Cache cache, @Nullable BloomFilter filter, Deletions handling) {
         // Indexes and filters count against the cache, in small parts, so that memory does not grow with the store.
         BlockBasedTableConfig files = new BlockBasedTableConfig()
                 .setFormatVersion(FILE_FORMAT)
@@ -116,11 +127,10 @@ final class RocksSettings implements AutoCloseable {
                 .setPinL0FilterAndIndexBlocksInCache(true)
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true);
-        // Files that are mostly deletions are compacted without waiting for more writes, which returns their space.
         var deletions = TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(10_000, 9_000, 0.5);
         try (deletions;
                 Options options = new Options()) {
-            options.setTablePropertiesCollectorFactory(List.of(deletions));
+            options.setTablePropertiesCollectorFactory(handling == Deletions.MERGED ? List.of(deletions) : List.of());
             return new ColumnFamilyOptions(options)
                     .setTableFormatConfig(files)
                     .setCompressionType(CompressionType.LZ4_COMPRESSION)
@@ -150,6 +160,7 @@ final class RocksSettings implements AutoCloseable {
         read.close();
         values.close();
         latest.close();
+        leases.close();
         lookedUp.close();
         scanned.close();
         database.close();
