@@ -15,6 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.muster.grpc.log.V3Command;
+import io.muster.grpc.v3.TxnRequest;
 import io.muster.keyspace.Event;
 import io.muster.member.v3.V3Log;
 import io.muster.mvcc.MvccState;
@@ -24,6 +27,7 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.backend.MemoryDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -158,6 +162,29 @@ class V3FaultsTest {
             cluster.disk(1).space.set(Long.MAX_VALUE);
             eventually("space", () -> member.disk().refusal() == null);
             assertEquals(6, put(member, "a", "1"));
+        }
+    }
+
+    @Test
+    void theWorkOfALargeDeleteDoesNotCountAsSlowness() {
+        try (TestCluster cluster = start(1)) {
+            Member member = cluster.member(1);
+            TxnRequest.Builder puts = TxnRequest.newBuilder();
+            for (int i = 0; i < 12_000; i++) {
+                puts.addSuccessBuilder().setRequestPut(put("k" + i, "").getPut());
+            }
+            ok(member.v3().propose(V3Command.newBuilder().setTxn(puts).build()));
+            var stoodStill = new CompletableFuture<Boolean>();
+            store(1).current().beforeWrite(() -> {
+                Duration slowness = member.parts().state.applyDelay();
+                Duration stall = member.v3().stall();
+                eventually("time to pass", () -> member.v3().stall().compareTo(stall) > 0);
+                stoodStill.complete(slowness.equals(member.parts().state.applyDelay()));
+            });
+            V3Command.Builder all = delete("k").toBuilder();
+            all.getDeleteRangeBuilder().setRangeEnd(ByteString.copyFromUtf8("l"));
+            ok(member.v3().propose(all.build()));
+            assertTrue(await(stoodStill));
         }
     }
 

@@ -63,7 +63,8 @@ public interface Replica {
         return false;
     }
 
-    /// How long the oldest of those entries has waited; zero when none does.
+    /// How long the oldest of those entries has waited, without the time that large entries took to advance; zero
+    /// when none waits.
     default Duration applyDelay() {
         return Duration.ZERO;
     }

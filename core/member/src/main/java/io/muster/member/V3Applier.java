@@ -7,6 +7,7 @@ import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Mark;
+import io.muster.member.v3.ApplyClock;
 import io.muster.member.v3.ApplyMeters;
 import io.muster.member.v3.StoreBytes;
 import io.muster.member.v3.V3Data;
@@ -54,13 +55,13 @@ final class V3Applier {
     private final V3Replica.Setup setup;
     private final V3Data data;
     private final V3Jobs jobs;
+    private final ApplyClock clock;
     private final V3Waiters waiters;
     private final V3Defragmenter defragmenter;
     final ApplyMeters meters;
     private final List<V3Log.Listener> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong backlog = new AtomicLong();
-    // When each waiting entry was queued.
-    private final Queue<Long> queuedNanos = new ConcurrentLinkedQueue<>();
+    private final Queue<Queued> queued = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
     // The open whole snapshots and checkpoints, which keep purged rows on disk.
@@ -74,6 +75,9 @@ final class V3Applier {
     private volatile boolean closed;
     private volatile @Nullable Access incomingAccess;
 
+    /// When a waiting entry was queued, by the scheduler and by the [ApplyClock].
+    private record Queued(long nanos, long clockNanos) {}
+
     V3Applier(V3Replica.Setup setup) {
         this.setup = setup;
         this.data = new V3Data(setup.machine().v3Disk(), setup.storage().v3());
@@ -81,7 +85,8 @@ final class V3Applier {
         this.jobs = new V3Jobs(scheduler.newLoop("v3-apply", setup.engine()::halt));
         this.defragmenter = new V3Defragmenter(data, () -> scheduler.newLoop("v3-defragment", setup.engine()::halt));
         this.lastQueued = data.state().appliedIndex();
-        this.waiters = new V3Waiters(scheduler, setup.patienceNanos(), lastQueued);
+        this.clock = new ApplyClock(scheduler::nanoTime);
+        this.waiters = new V3Waiters(clock, setup.patienceNanos(), lastQueued);
         this.meters = new ApplyMeters(data, () -> incomingAccess != null, scheduler::nanoTime, setup.meters());
         ProcessMeters.gauge(
                 "etcd_disk_defrag_inflight",
@@ -123,7 +128,7 @@ final class V3Applier {
         }
         long weight = entry.weight();
         backlog.addAndGet(weight);
-        queuedNanos.add(setup.machine().scheduler().nanoTime());
+        queued.add(new Queued(setup.machine().scheduler().nanoTime(), clock.nanos()));
         lastQueued = Math.max(lastQueued, entry.index());
         if (entry.v2Auth() && V3Data.enablesAuth(entry)) {
             enabledUnderV2Auth = entry.index();
@@ -133,7 +138,7 @@ final class V3Applier {
                 applyNow(entry, results, replaying);
             }
             backlog.addAndGet(-weight);
-            queuedNanos.remove();
+            queued.remove();
         };
         if (replaying) {
             jobs.runOrAdd(job);
@@ -216,10 +221,16 @@ final class V3Applier {
 
     /// How long the oldest waiting entry has waited.
     Duration delay() {
-        Long since = queuedNanos.peek();
-        return since == null
+        Queued oldest = queued.peek();
+        return oldest == null
                 ? Duration.ZERO
-                : Duration.ofNanos(setup.machine().scheduler().nanoTime() - since);
+                : Duration.ofNanos(setup.machine().scheduler().nanoTime() - oldest.nanos);
+    }
+
+    /// The part of [#delay] that the work of large entries does not explain.
+    Duration slowness() {
+        Queued oldest = queued.peek();
+        return oldest == null ? Duration.ZERO : Duration.ofNanos(clock.nanos() - oldest.clockNanos);
     }
 
     /// See [V3Jobs#obstacle].
@@ -288,7 +299,12 @@ final class V3Applier {
         }
         MvccState before = data.state();
         long start = setup.machine().scheduler().nanoTime();
-        Applied applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents));
+        Applied applied;
+        try {
+            applied = data.apply(entry, listeners.stream().anyMatch(V3Log.Listener::wantsEvents), clock::progressed);
+        } finally {
+            clock.entryEnded();
+        }
         lastAppliedNanos = setup.machine().scheduler().nanoTime();
         burstBytes.addAndGet(entry.weight());
         meters.applied(applied, lastAppliedNanos - start);

@@ -139,7 +139,7 @@ final class V3Replica {
 
     Duration applyDelay() {
         V3Applier used = applier;
-        return used == null ? Duration.ZERO : used.delay();
+        return used == null ? Duration.ZERO : used.slowness();
     }
 
     /// Whether the store has entries that the engine has not applied: after a crash, or from a snapshot.

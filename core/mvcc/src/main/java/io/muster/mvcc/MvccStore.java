@@ -76,23 +76,26 @@ public final class MvccStore {
     /// @param time the entry's timestamp
     /// @param withEvents whether anybody wants [Applied#revisions], which need the previous values
     public Applied apply(long raftIndex, Instant time, List<V3Command> commands, EntryRules rules, boolean withEvents) {
-        return apply(raftIndex, time, commands, rules, withEvents, 0);
+        return apply(raftIndex, time, commands, rules, withEvents, 0, () -> {});
     }
 
     /// Applies a log entry that begins with [#continueAt]. A crash leaves both or neither.
+    ///
+    /// @param progress runs after about every thousand rows that the entry reads
     public Applied apply(
             long raftIndex,
             Instant time,
             List<V3Command> commands,
             EntryRules rules,
             boolean withEvents,
-            long leastRevision) {
+            long leastRevision,
+            Runnable progress) {
         StoredState after = beginEntry();
         try {
             undo.rollBack(0);
             var entry = new EntryApplier(
                     skipped(after, leastRevision),
-                    new EntryChanges(tables, undo, maxUnwrittenBytes),
+                    new EntryChanges(EntryProgress.reporting(tables, progress), undo, maxUnwrittenBytes),
                     time,
                     rules,
                     withEvents);

@@ -18,7 +18,7 @@ public final class StoredV3 implements AutoCloseable {
     }
 
     public void apply(V3Entry entry) {
-        data().apply(entry, false);
+        data().apply(entry, false, () -> {});
     }
 
     /// The store after the log's last entry, until [#close].

@@ -177,15 +177,17 @@ public final class V3Data implements AutoCloseable {
 
     /// Applies an entry, unless the store [#has] it.
     ///
+    /// @param progress runs now and then while a large entry advances
     /// @throws UnusableDataDir when the store is not at the previous entry
-    public Applied apply(V3Entry entry, boolean withEvents) {
+    public Applied apply(V3Entry entry, boolean withEvents, Runnable progress) {
         if (has(entry)) {
             return NOTHING;
         }
         requireAt(entry.previous());
         List<V3Command> commands = new ArrayList<>(entry.commands().size());
         entry.commands().forEach(command -> commands.add(parse(command)));
-        return store.apply(entry.index(), entry.time(), commands, entry.rules(), withEvents, entry.leastRevision());
+        return store.apply(
+                entry.index(), entry.time(), commands, entry.rules(), withEvents, entry.leastRevision(), progress);
     }
 
     public static boolean enablesAuth(V3Entry entry) {

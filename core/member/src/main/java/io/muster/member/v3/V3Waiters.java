@@ -1,6 +1,5 @@
 package io.muster.member.v3;
 
-import io.muster.host.loop.Scheduler;
 import io.muster.mvcc.api.V3Error;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -10,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The requests that wait for the v3 store to apply a committed entry. May be used from any thread.
 public final class V3Waiters {
-    private final Scheduler scheduler;
+    private final ApplyClock clock;
     private final long patienceNanos;
     private final Queue<Waiter> waiting = new ArrayDeque<>();
     private long applied;
@@ -18,8 +17,8 @@ public final class V3Waiters {
 
     private record Waiter(long index, long sinceNanos, Consumer<@Nullable V3Error> then) {}
 
-    public V3Waiters(Scheduler scheduler, long patienceNanos, long applied) {
-        this.scheduler = scheduler;
+    public V3Waiters(ApplyClock clock, long patienceNanos, long applied) {
+        this.clock = clock;
         this.patienceNanos = patienceNanos;
         this.applied = applied;
     }
@@ -31,7 +30,7 @@ public final class V3Waiters {
         V3Error error;
         synchronized (this) {
             if (!closed && index > applied) {
-                waiting.add(new Waiter(index, scheduler.nanoTime(), then));
+                waiting.add(new Waiter(index, clock.nanos(), then));
                 return;
             }
             error = closed ? V3Error.STOPPED : null;
@@ -48,7 +47,7 @@ public final class V3Waiters {
 
     /// Call often.
     public void tick() {
-        long now = scheduler.nanoTime();
+        long now = clock.nanos();
         end(waiter -> now - waiter.sinceNanos > patienceNanos, V3Error.TIMEOUT);
     }
 

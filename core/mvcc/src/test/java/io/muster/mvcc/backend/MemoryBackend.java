@@ -44,6 +44,7 @@ public final class MemoryBackend implements Backend {
 
     private final AtomicInteger openReaders = new AtomicInteger();
     private volatile boolean closed;
+    private volatile Runnable beforeWrite = () -> {};
     private boolean full;
     private volatile Damage damage = Damage.NONE;
 
@@ -132,7 +133,17 @@ public final class MemoryBackend implements Backend {
     }
 
     @Override
-    public synchronized void write(List<Mutation> mutations) {
+    public void write(List<Mutation> mutations) {
+        beforeWrite.run();
+        append(mutations);
+    }
+
+    /// Runs before each write, and may block it while reads continue.
+    public void beforeWrite(Runnable action) {
+        beforeWrite = action;
+    }
+
+    private synchronized void append(List<Mutation> mutations) {
         Tables before = latest();
         meet(Damage.WRITES);
         requireSpace();
