@@ -294,12 +294,13 @@ final class ReplicatedKeyspace implements Keyspace {
             if (status.role() == MemberRole.LEADER) {
                 engine().propose(Operation.Batch.of(self, number, commands), () -> refused(number));
             } else {
-                byte[] encoded = EntryCodec.encodeBatch(commands);
-                ByteBuffer frame = Outbox.newFrame(9 + encoded.length)
+                // The frame's length, kind and number go before the commands, which saves a copy of them.
+                byte[] encoded = EntryCodec.encodeBatch(Integer.BYTES + 9, commands);
+                ByteBuffer frame = ByteBuffer.wrap(encoded)
+                        .putInt(encoded.length - Integer.BYTES)
                         .put(FrameKind.BATCH)
                         .putLong(number)
-                        .put(encoded)
-                        .flip();
+                        .rewind();
                 if (!outbox.send(status.leaderId(), frame)) {
                     writes.refused(number);
                 }

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class WriteAheadLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAheadLog.class);
     private static final int USUAL_BATCH = 1 << 18;
+    // Large entries come in runs, and a new buffer for each flush would cost more than filling it.
+    private static final int LARGEST_KEPT_BATCH = 8 << 20;
+    private static final int SMALL_FLUSHES_TO_SHRINK = 64;
     private static final int REPLAY_BYTES = 1 << 20;
     private static final byte[] ZERO_PAGE = new byte[4096];
 
@@ -59,6 +62,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private final AtomicLong syncs = new AtomicLong();
     private volatile LogEnd durableEnd = LogEnd.UNKNOWN;
     private ByteBuffer batch = ByteBuffer.allocateDirect(USUAL_BATCH);
+    private int smallFlushes;
 
     /// A full segment.
     ///
@@ -198,7 +202,8 @@ public final class WriteAheadLog implements AutoCloseable {
             }
             justClosed = null;
         }
-        if (batch.capacity() > 4 * USUAL_BATCH) {
+        smallFlushes = size > batch.capacity() / 8 ? 0 : smallFlushes + 1;
+        if (batch.capacity() > (smallFlushes < SMALL_FLUSHES_TO_SHRINK ? LARGEST_KEPT_BATCH : 4 * USUAL_BATCH)) {
             batch = ByteBuffer.allocateDirect(USUAL_BATCH);
         }
         batch.clear();

@@ -41,6 +41,11 @@ final class ByteWriter {
         return Arrays.copyOf(bytes, size);
     }
 
+    /// Like [#toByteArray], but without a copy if the array is full. Nothing may be written afterwards.
+    byte[] finish() {
+        return size == bytes.length ? bytes : toByteArray();
+    }
+
     /// Leaves room for bytes that are written later.
     ByteWriter skip(int count) {
         room(count);
@@ -75,8 +80,17 @@ final class ByteWriter {
     }
 
     ByteWriter bytes(byte[] encoded) {
+        return bytes(encoded, SPARE);
+    }
+
+    /// Like [#bytes], for bytes that usually end the data, so that [#finish] needs no copy.
+    ByteWriter lastBytes(byte[] encoded) {
+        return bytes(encoded, 0);
+    }
+
+    private ByteWriter bytes(byte[] encoded, int spare) {
         number(encoded.length);
-        room(encoded.length);
+        room(encoded.length, spare);
         System.arraycopy(encoded, 0, bytes, size, encoded.length);
         size += encoded.length;
         return this;
@@ -168,12 +182,16 @@ final class ByteWriter {
     }
 
     private void room(int more) {
+        room(more, SPARE);
+    }
+
+    private void room(int more, int spare) {
         if (more > bytes.length - size && sink != null) {
             drainTo(sink);
         }
         if (more > bytes.length - size) {
             int least = Math.addExact(size, more);
-            long roomy = Math.max(least + (long) SPARE, bytes.length * 2L);
+            long roomy = Math.max(least + (long) spare, bytes.length * 2L);
             bytes = Arrays.copyOf(bytes, Math.max(least, (int) Math.min(SIZE_MAX, roomy)));
         }
     }

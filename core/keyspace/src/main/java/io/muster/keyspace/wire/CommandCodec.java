@@ -78,7 +78,7 @@ final class CommandCodec {
                 MemberCodec.writeAll(out, c.members());
                 AccessCodec.write(out, c.access());
             }
-            case Command.V3 c -> out.octet(V3).bytes(c.encoded());
+            case Command.V3 c -> out.octet(V3).lastBytes(c.encoded());
             case Command.BumpIndex _ -> out.octet(BUMP_INDEX);
             case Command.SetVersions c -> ClusterCodec.writeVersions(out.octet(SET_VERSIONS), c.supported());
             case Command.BeginRepair c -> ClusterCodec.writeGrant(out.octet(BEGIN_REPAIR), c.grant());

@@ -46,7 +46,7 @@ public final class EntryCodec {
                 .skip(start)
                 .octet(version(commands))
                 .list(commands, CommandCodec::write)
-                .toByteArray();
+                .finish();
     }
 
     /// Reads the bytes of [#encodeBatch].

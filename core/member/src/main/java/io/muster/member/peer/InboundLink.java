@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
 final class InboundLink extends AbstractConnection implements Connection.UpgradeTo {
     private static final Logger LOG = LoggerFactory.getLogger(InboundLink.class);
     private static final int USUAL_BUFFER = 1 << 16;
-    // Has room for a part of a snapshot. Allocating that for each part would cost more than receiving it.
-    private static final int KEPT_BUFFER = 2 << 20;
+    // Has room for a full append request or a part of a snapshot. Allocating that for each would cost more than
+    // receiving it.
+    private static final int KEPT_BUFFER = (4 << 20) + USUAL_BUFFER;
     private static final int LARGEST_FRAME = 1 << 29;
     private static final long PAUSE_NANOS = LinkAcknowledgements.PAUSE.toNanos();
 
@@ -172,7 +173,7 @@ final class InboundLink extends AbstractConnection implements Connection.Upgrade
     // value.
     private void makeRoom(int size) {
         if (buffer.capacity() < size && buffer.remaining() == buffer.capacity()) {
-            ByteBuffer larger = BufferUtil.allocateDirect(Math.min(size, 2 * buffer.capacity()));
+            ByteBuffer larger = BufferUtil.allocateDirect(Math.min(Math.max(size, KEPT_BUFFER), 2 * buffer.capacity()));
             BufferUtil.append(larger, buffer);
             buffer = larger;
         }

@@ -33,9 +33,22 @@ sealed interface LinkChannel {
 
     /// A connection without encryption.
     record Plain(SocketChannel channel) implements LinkChannel {
+        // The JDK copies all remaining bytes to native memory for each write, however few the socket accepts. It
+        // reuses that memory only for small writes.
+        private static final int SLICE_BYTES = 128 << 10;
+
         @Override
         public int write(ByteBuffer bytes) throws IOException {
-            return channel.write(bytes);
+            int start = bytes.position();
+            int end = bytes.limit();
+            try {
+                do {
+                    channel.write(bytes.limit(bytes.position() + Math.min(end - bytes.position(), SLICE_BYTES)));
+                } while (!bytes.hasRemaining() && bytes.position() < end);
+            } finally {
+                bytes.limit(end);
+            }
+            return bytes.position() - start;
         }
 
         @Override
