@@ -8,12 +8,15 @@ import java.util.Queue;
 
 /// The writes that wait for their turn, and the window that limits the bytes in flight. Not thread-safe.
 ///
-/// Writes of similar size share a lane, which keeps their order. The lanes in use share the window equally, and a lane
-/// sends while it is below its share. So a write waits only for writes of its own size, no size starves another, and
-/// the log holds little that a small write must wait behind.
+/// Writes of similar size share a lane, which keeps their order. A lane sends while the window has room, and also while
+/// it has less than an equal share of it. So a write waits only for writes of its own size, no size starves another,
+/// and the log holds little that a small write must wait behind.
 final class WriteLanes {
-    // Enough to keep disks and links busy. Anything more would delay small writes.
-    private static final int WINDOW_BYTES = 2 << 20;
+    // The window grows while it holds writes back, up to what one append request carries. A slow commit resets it,
+    // because on a narrow link, more bytes in flight only delay small writes.
+    private static final int MIN_WINDOW_BYTES = 2 << 20;
+    private static final int MAX_WINDOW_BYTES = 4 << 20;
+    private static final int SLOW_COMMITS_PER_TIMEOUT = 8;
     // Each further lane is for writes of four times the size; the last one starts at 1 MiB.
     private static final int FIRST_LANE_BYTES = 1 << 10;
     private static final int LANES = 7;
@@ -21,6 +24,7 @@ final class WriteLanes {
 
     private final Lane[] lanes = new Lane[LANES];
     private final long timeoutNanos;
+    private long windowBytes = MIN_WINDOW_BYTES;
     private int waitingV2;
 
     private static final class Lane {
@@ -61,10 +65,10 @@ final class WriteLanes {
 
     /// The bytes that wait in the lanes that may send.
     long readyBytes() {
-        long share = share();
+        long limit = laneLimit();
         long bytes = 0;
         for (Lane lane : lanes) {
-            bytes += lane.bytesInFlight < share ? lane.waitingBytes : 0;
+            bytes += lane.bytesInFlight < limit ? lane.waitingBytes : 0;
         }
         return bytes;
     }
@@ -78,12 +82,12 @@ final class WriteLanes {
     ///
     /// @param maxBytes its size, unless a single write is larger
     WriteBatch take(long number, int maxBytes) {
-        long share = share();
+        long limit = laneLimit();
         List<Write> writes = new ArrayList<>();
         long bytes = 0;
         long start = 0;
         for (Lane lane : lanes) {
-            if (lane.bytesInFlight >= share) {
+            if (lane.bytesInFlight >= limit) {
                 continue;
             }
             for (Write next = lane.waiting.peek(); next != null; next = lane.waiting.peek()) {
@@ -102,10 +106,18 @@ final class WriteLanes {
         return new WriteBatch(number, writes, start);
     }
 
-    /// Notes that the batch's lanes have moved.
+    /// Notes that the batch's lanes have moved, and adapts the window.
     void committed(WriteBatch batch, long nowNanos) {
+        long limit = laneLimit();
         for (Write write : batch.writes()) {
-            laneOf(write).committedNanos = nowNanos;
+            Lane lane = laneOf(write);
+            lane.committedNanos = nowNanos;
+            if (lane.bytesInFlight >= limit && !lane.waiting.isEmpty()) {
+                windowBytes = Math.min(MAX_WINDOW_BYTES, windowBytes + write.bytes());
+            }
+        }
+        if (nowNanos - batch.sentNanos() > timeoutNanos / SLOW_COMMITS_PER_TIMEOUT) {
+            windowBytes = MIN_WINDOW_BYTES;
         }
     }
 
@@ -155,12 +167,15 @@ final class WriteLanes {
         return write;
     }
 
-    private long share() {
+    // A lane may send while it has fewer bytes in flight.
+    private long laneLimit() {
         int used = 0;
+        long inFlight = 0;
         for (Lane lane : lanes) {
             used += lane.waitingBytes + lane.bytesInFlight > 0 ? 1 : 0;
+            inFlight += lane.bytesInFlight;
         }
-        return WINDOW_BYTES / Math.max(1, used);
+        return inFlight < windowBytes ? windowBytes : windowBytes / used;
     }
 
     private Lane laneOf(Write write) {

@@ -78,12 +78,12 @@ class WriteLanesTest {
     @ParameterizedTest
     @ValueSource(ints = {500, 20_000, 300_000})
     void twoFloodsGetSimilarBytes(int size) {
-        submit(6 * WINDOW / size, size);
+        submit(12 * WINDOW / size, size);
         submit(30, LARGE);
         long smaller = 0;
         long larger = 0;
 
-        while (smaller < 5L * WINDOW) {
+        while (smaller < 10L * WINDOW) {
             long bytes = bytesOf(commit());
             larger += bytes == LARGE ? bytes : 0;
             smaller += bytes == LARGE ? 0 : bytes;
@@ -96,12 +96,37 @@ class WriteLanesTest {
     void bytesCountUntilTheV3StoreHasAppliedThem() {
         submit(3, LARGE);
         CompletableFuture<Void> store = new CompletableFuture<>();
+        pass(1_000);
 
         queue.applied(inFlight.remove().number(), List.of(new V3Outcome(0, store)));
         assertEquals(1, inFlight.size());
 
         store.complete(null);
         assertEquals(2, inFlight.size());
+    }
+
+    @Test
+    void theWindowGrowsWhileCommitsAreFast() {
+        submit(30, 1 << 20);
+        assertEquals(2, inFlight.size());
+
+        for (int i = 0; i < 10; i++) {
+            commit();
+        }
+        assertEquals(4, inFlight.size());
+
+        pass(1_000);
+        commit();
+        commit();
+        assertEquals(2, inFlight.size());
+    }
+
+    @Test
+    void aSmallWriteInFlightLeavesTheWindowToLargeOnes() {
+        submit(1, SMALL);
+        submit(3, LARGE);
+
+        assertEquals(SMALL + 2 * LARGE, bytesInFlight());
     }
 
     @Test
