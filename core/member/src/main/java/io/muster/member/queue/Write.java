@@ -9,6 +9,14 @@ import java.util.concurrent.CompletableFuture;
 /// @param bytes its approximate size
 /// @param arrivalNanos when it was submitted
 record Write(Command command, int bytes, long arrivalNanos, CompletableFuture<CommandOutcome> outcome) {
+    private static final int SMALL_V2_BYTES = 16 << 10;
+    private static final int SMALL_V3_BYTES = 1 << 10;
+
+    /// Its size, or 0 if it is so large that its request counts against a budget of the port until the response.
+    int unbudgetedBytes() {
+        return bytes < (isV3() ? SMALL_V3_BYTES : SMALL_V2_BYTES) ? bytes : 0;
+    }
+
     boolean isV3() {
         return command instanceof Command.V3;
     }

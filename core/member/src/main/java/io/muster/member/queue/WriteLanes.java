@@ -20,11 +20,12 @@ final class WriteLanes {
     // Each further lane is for writes of four times the size; the last one starts at 1 MiB.
     private static final int FIRST_LANE_BYTES = 1 << 10;
     private static final int LANES = 7;
-    private static final long FIRST_LANE_WAITING_MAX = HeapShare.QUEUED_WRITES.bytes();
+    private static final long UNBUDGETED_BYTES_MAX = HeapShare.QUEUED_WRITES.bytes();
 
     private final Lane[] lanes = new Lane[LANES];
     private final long timeoutNanos;
     private long windowBytes = MIN_WINDOW_BYTES;
+    private long unbudgetedBytes;
     private int waitingV2;
 
     private static final class Lane {
@@ -50,13 +51,13 @@ final class WriteLanes {
         }
     }
 
-    /// Returns false when too many small writes wait. Only these need a limit here: larger ones are request bodies,
-    /// which count against the budgets of their port until the response.
+    /// Returns false when too many small writes wait. Larger ones need no limit here, see [Write#unbudgetedBytes].
     boolean add(Write write) {
-        Lane lane = laneOf(write);
-        if (lane == lanes[0] && lane.waitingBytes + write.bytes() > FIRST_LANE_WAITING_MAX) {
+        if (unbudgetedBytes + write.unbudgetedBytes() > UNBUDGETED_BYTES_MAX) {
             return false;
         }
+        unbudgetedBytes += write.unbudgetedBytes();
+        Lane lane = laneOf(write);
         lane.waiting.add(write);
         lane.waitingBytes += write.bytes();
         waitingV2 += write.isV3() ? 0 : 1;
@@ -163,6 +164,7 @@ final class WriteLanes {
     private Write removeFirst(Lane lane) {
         Write write = lane.waiting.remove();
         lane.waitingBytes -= write.bytes();
+        unbudgetedBytes -= write.unbudgetedBytes();
         waitingV2 -= write.isV3() ? 0 : 1;
         return write;
     }

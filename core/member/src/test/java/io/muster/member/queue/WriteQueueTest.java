@@ -172,9 +172,9 @@ class WriteQueueTest {
     @Test
     void tooManySmallWritesAreRefusedAtOnce() {
         courier.leader = false;
-        String value = "x".repeat(900);
+        String value = "x".repeat(8_000);
         CompletableFuture<CommandOutcome> last = submit(value);
-        for (int i = 0; i < 40_000 && !last.isDone(); i++) {
+        for (int i = 0; i < 5_000 && !last.isDone(); i++) {
             last = submit(value);
         }
         assertEquals(new Failure(ErrorCode.RAFT_INTERNAL, "etcdserver: too many requests", 0), last.getNow(DONE));

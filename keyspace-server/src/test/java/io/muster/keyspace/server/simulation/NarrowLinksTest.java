@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How long requests and a failover take while large values cross narrow links.
 class NarrowLinksTest {
@@ -81,6 +83,22 @@ class NarrowLinksTest {
         assertSucceedsWithin(3_400, first);
         assertSucceedsWithin(1_800, second);
         assertSucceedsWithin(1_800, third);
+    }
+
+    /// The flood needs twice the request timeout, and the small write is behind all of it.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSmallWriteOvertakesAFloodAndNothingTimesOut(boolean atLeader) {
+        world.members().forEach(member -> world.network().throttle(member.id(), 2_000_000));
+        SimulatedMember member = atLeader ? leader() : followers().getFirst();
+        int term = term();
+        List<CompletableFuture<Outcome>> flood = Stream.generate(() -> write(member, 400_000 / BYTES_PER_MILLI))
+                .limit(70)
+                .toList();
+
+        assertSucceedsWithin(3_000, write(member, 0));
+        flood.forEach(large -> assertSucceedsWithin(3_000, large));
+        assertEquals(term, term());
     }
 
     @Test
