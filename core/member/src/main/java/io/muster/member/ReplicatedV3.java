@@ -158,7 +158,7 @@ final class ReplicatedV3 implements V3Log {
 
     @Override
     public Duration stall() {
-        return Collections.max(List.of(setup.engine().diskWait(), applier.delay()));
+        return Collections.max(List.of(setup.engine().diskWait(), applier.backlog.delay()));
     }
 
     private boolean isCapable() {

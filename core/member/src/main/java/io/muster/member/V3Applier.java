@@ -7,6 +7,7 @@ import io.muster.host.process.ProcessMeters;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.V3Mark;
+import io.muster.member.v3.ApplyBacklog;
 import io.muster.member.v3.ApplyClock;
 import io.muster.member.v3.ApplyMeters;
 import io.muster.member.v3.StoreBytes;
@@ -58,10 +59,9 @@ final class V3Applier {
     private final ApplyClock clock;
     private final V3Waiters waiters;
     private final V3Defragmenter defragmenter;
+    final ApplyBacklog backlog;
     final ApplyMeters meters;
     private final List<V3Log.Listener> listeners = new CopyOnWriteArrayList<>();
-    private final AtomicLong backlog = new AtomicLong();
-    private final Queue<Queued> queued = new ConcurrentLinkedQueue<>();
     private final Queue<CompletableFuture<Void>> awaitingPurge = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean purging = new AtomicBoolean();
     // The open whole snapshots and checkpoints, which keep purged rows on disk.
@@ -75,9 +75,6 @@ final class V3Applier {
     private volatile boolean closed;
     private volatile @Nullable Access incomingAccess;
 
-    /// When a waiting entry was queued, by the scheduler and by the [ApplyClock].
-    private record Queued(long nanos, long clockNanos) {}
-
     V3Applier(V3Replica.Setup setup) {
         this.setup = setup;
         this.data = new V3Data(setup.machine().v3Disk(), setup.storage().v3());
@@ -86,6 +83,7 @@ final class V3Applier {
         this.defragmenter = new V3Defragmenter(data, () -> scheduler.newLoop("v3-defragment", setup.engine()::halt));
         this.lastQueued = data.state().appliedIndex();
         this.clock = new ApplyClock(scheduler::nanoTime);
+        this.backlog = new ApplyBacklog(scheduler::nanoTime, clock);
         this.waiters = new V3Waiters(clock, setup.patienceNanos(), lastQueued);
         this.meters = new ApplyMeters(data, () -> incomingAccess != null, scheduler::nanoTime, setup.meters());
         ProcessMeters.gauge(
@@ -126,9 +124,7 @@ final class V3Applier {
                 }
             });
         }
-        long weight = entry.weight();
-        backlog.addAndGet(weight);
-        queued.add(new Queued(setup.machine().scheduler().nanoTime(), clock.nanos()));
+        backlog.add(entry);
         lastQueued = Math.max(lastQueued, entry.index());
         if (entry.v2Auth() && V3Data.enablesAuth(entry)) {
             enabledUnderV2Auth = entry.index();
@@ -137,8 +133,7 @@ final class V3Applier {
             if (!data.has(entry)) {
                 applyNow(entry, results, replaying);
             }
-            backlog.addAndGet(-weight);
-            queued.remove();
+            backlog.removeOldest();
         };
         if (replaying) {
             jobs.runOrAdd(job);
@@ -212,25 +207,6 @@ final class V3Applier {
     /// The last entry that the store has or waits for.
     long lastQueued() {
         return lastQueued;
-    }
-
-    /// Roughly the bytes of the entries that wait.
-    long backlog() {
-        return backlog.get();
-    }
-
-    /// How long the oldest waiting entry has waited.
-    Duration delay() {
-        Queued oldest = queued.peek();
-        return oldest == null
-                ? Duration.ZERO
-                : Duration.ofNanos(setup.machine().scheduler().nanoTime() - oldest.nanos);
-    }
-
-    /// The part of [#delay] that the work of large entries does not explain.
-    Duration slowness() {
-        Queued oldest = queued.peek();
-        return oldest == null ? Duration.ZERO : Duration.ofNanos(clock.nanos() - oldest.clockNanos);
     }
 
     /// See [V3Jobs#obstacle].

@@ -134,12 +134,12 @@ final class V3Replica {
 
     boolean isBacklogged() {
         V3Applier used = applier;
-        return used != null && used.backlog() > backlogMax;
+        return used != null && used.backlog.bytes() > backlogMax;
     }
 
     Duration applyDelay() {
         V3Applier used = applier;
-        return used == null ? Duration.ZERO : used.slowness();
+        return used == null ? Duration.ZERO : used.backlog.slowness();
     }
 
     /// Whether the store has entries that the engine has not applied: after a crash, or from a snapshot.
