@@ -24,6 +24,8 @@ final class Tombstones {
     interface Source extends AutoCloseable {
         long sequence();
 
+        /// Scans a table without jumps.
+        ///
         /// @param limited whether the cursor gives up at a long run
         RocksCursor open(Table table, byte[] from, byte @Nullable [] to, boolean limited);
 

@@ -23,8 +23,9 @@ final class PlantedSlowDiskBugs {
                 bug(
                         "v3-unnoticed-stall",
                         "A leader does not notice that its v3 store has stalled.",
-                        Mutation.body("member.V3Applier", "delay", code -> code.getstatic(duration, "ZERO", duration)
-                                .areturn())),
+                        Mutation.body(
+                                "member.v3.ApplyBacklog", "slowness", code -> code.getstatic(duration, "ZERO", duration)
+                                        .areturn())),
                 bug(
                         "circling-leadership",
                         "A slow leader hands over to a member that is as slow.",
