@@ -325,6 +325,9 @@ final class MemberParts {
         histories.tick();
         splits.tick();
         state.tick();
+        if (v3.advancesThroughLargeEntry()) {
+            keyspace.restartWriteTimeouts();
+        }
         keyspace.tick();
         v3.tick();
         versionGuard.tick();

@@ -207,6 +207,11 @@ final class ReplicatedKeyspace implements Keyspace {
         }
     }
 
+    /// See [WriteQueue#restartTimeouts].
+    void restartWriteTimeouts() {
+        writes.restartTimeouts();
+    }
+
     /// Fails or repeats requests that have waited too long. Call often.
     void tick() {
         writes.tick();

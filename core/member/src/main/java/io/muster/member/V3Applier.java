@@ -56,7 +56,7 @@ final class V3Applier {
     private final V3Replica.Setup setup;
     private final V3Data data;
     private final V3Jobs jobs;
-    private final ApplyClock clock;
+    final ApplyClock clock;
     private final V3Waiters waiters;
     private final V3Defragmenter defragmenter;
     final ApplyBacklog backlog;

@@ -137,6 +137,11 @@ final class V3Replica {
         return used != null && used.backlog.bytes() > backlogMax;
     }
 
+    boolean advancesThroughLargeEntry() {
+        V3Applier used = applier;
+        return used != null && used.clock.standsStill();
+    }
+
     Duration applyDelay() {
         V3Applier used = applier;
         return used == null ? Duration.ZERO : used.backlog.slowness();

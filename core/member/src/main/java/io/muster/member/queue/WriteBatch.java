@@ -8,7 +8,7 @@ import java.util.List;
 public final class WriteBatch {
     private final long number;
     private final List<Write> writes;
-    private final long timeoutStartNanos;
+    private long timeoutStartNanos;
     private long sentNanos;
     private boolean holdsSlot;
     private boolean inWindow = true;
@@ -52,6 +52,10 @@ public final class WriteBatch {
 
     long timeoutStartNanos() {
         return timeoutStartNanos;
+    }
+
+    void restartTimeout(long nowNanos) {
+        timeoutStartNanos = nowNanos;
     }
 
     long sentNanos() {

@@ -32,15 +32,15 @@ final class WriteLanes {
         final Queue<Write> waiting = new ArrayDeque<>();
         long waitingBytes;
         long bytesInFlight;
-        long committedNanos;
+        long movedNanos;
 
         Lane(long nowNanos) {
-            committedNanos = nowNanos;
+            movedNanos = nowNanos;
         }
 
         // Waiting for its turn in a lane that moves does not count against a write's timeout.
         long timeoutStart(Write write) {
-            return committedNanos - write.arrivalNanos() > 0 ? committedNanos : write.arrivalNanos();
+            return movedNanos - write.arrivalNanos() > 0 ? movedNanos : write.arrivalNanos();
         }
     }
 
@@ -72,6 +72,18 @@ final class WriteLanes {
             bytes += lane.bytesInFlight < limit ? lane.waitingBytes : 0;
         }
         return bytes;
+    }
+
+    /// Whether a write has waited since this time, or longer, in a lane that may send.
+    boolean hasReadySince(long nanos) {
+        long limit = laneLimit();
+        for (Lane lane : lanes) {
+            Write first = lane.waiting.peek();
+            if (first != null && lane.bytesInFlight < limit && nanos - first.arrivalNanos() >= 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     boolean hasOnlyV3() {
@@ -112,13 +124,19 @@ final class WriteLanes {
         long limit = laneLimit();
         for (Write write : batch.writes()) {
             Lane lane = laneOf(write);
-            lane.committedNanos = nowNanos;
+            lane.movedNanos = nowNanos;
             if (lane.bytesInFlight >= limit && !lane.waiting.isEmpty()) {
                 windowBytes = Math.min(MAX_WINDOW_BYTES, windowBytes + write.bytes());
             }
         }
         if (nowNanos - batch.sentNanos() > timeoutNanos / SLOW_COMMITS_PER_TIMEOUT) {
             windowBytes = MIN_WINDOW_BYTES;
+        }
+    }
+
+    void restartTimeouts(long nowNanos) {
+        for (Lane lane : lanes) {
+            lane.movedNanos = nowNanos;
         }
     }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The queue that puts the commands of this member's clients into batches and sends the batches to the log.
 ///
-/// A batch leaves as soon as little enough is in flight, never because of a timer. So a single client does not wait,
+/// A batch leaves as soon as little enough is in flight, and never waits for a timer. So a single client does not wait,
 /// and many clients fill the next batch while the earlier ones are being committed. [WriteLanes] shares the bytes in
 /// flight between writes of different sizes. A batch's outcome comes from applying it on this member, whichever member
 /// proposed it. A command without an outcome in time fails. Its batch is sent again only when the log certainly does
@@ -57,6 +57,7 @@ public final class WriteQueue {
     private int awaitingV3Store;
     private long failed;
     private boolean paused;
+    private boolean overdue;
     private boolean closed;
 
     /// @param patienceNanos how long a command waits for its outcome, apart from the wait for its turn
@@ -175,6 +176,18 @@ public final class WriteQueue {
         resume();
     }
 
+    /// Call while the v3 store advances through a large entry, which all writes must wait for.
+    public void restartTimeouts() {
+        long now = scheduler.nanoTime();
+        lock.lock();
+        try {
+            lanes.restartTimeouts(now);
+            batches().forEach(batch -> batch.restartTimeout(now));
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Fails commands that have waited too long. Call often.
     public void tick() {
         long now = scheduler.nanoTime();
@@ -185,6 +198,8 @@ public final class WriteQueue {
             moveTimedOut(toRepeat, now, late);
             moveTimedOut(sent.values(), now, late);
             failed += late.size();
+            // Slots only save work. A keepalive must reach the other members even if this one's store is slow.
+            overdue = lanes.hasReadySince(now - patienceNanos / 16);
             // A batch may be lost. Its bytes count for longer than its slot, because a narrow link takes seconds.
             for (WriteBatch batch : sent.values()) {
                 if (now - batch.sentNanos() > electionNanos) {
@@ -281,9 +296,11 @@ public final class WriteQueue {
     private @Nullable WriteBatch takeReady() {
         long readyBytes = lanes.readyBytes();
         boolean inSlot = toRepeat.isEmpty() && readyBytes < BATCH_BYTES;
-        if (paused || (inSlot && (readyBytes == 0 || !hasFreeSlot())) || !courier.hasLeader()) {
+        boolean waits = inSlot && (readyBytes == 0 || !(overdue || hasFreeSlot()));
+        if (paused || waits || !courier.hasLeader()) {
             return null;
         }
+        overdue = false;
         WriteBatch ready = toRepeat.isEmpty() ? lanes.take(nextNumber++, BATCH_BYTES) : toRepeat.remove();
         ready.sent(scheduler.nanoTime(), inSlot);
         usedSlots += inSlot ? 1 : 0;

@@ -34,6 +34,11 @@ public final class ApplyClock {
         allowance = Math.min(MAX_AHEAD_NANOS, allowance + STEP_NANOS);
     }
 
+    public synchronized boolean standsStill() {
+        advance();
+        return allowance > 0;
+    }
+
     public synchronized void entryEnded() {
         advance();
         allowance = 0;

@@ -157,6 +157,32 @@ class WriteLanesTest {
     }
 
     @Test
+    void writesDoNotTimeOutWhileTheStoreAdvancesThroughALargeEntry() {
+        List<CompletableFuture<CommandOutcome>> outcomes = submit(30, LARGE);
+
+        pass(6_000);
+        queue.restartTimeouts();
+        pass(6_000);
+
+        assertFalse(outcomes.stream().anyMatch(CompletableFuture::isDone));
+    }
+
+    @Test
+    void smallWritesReachTheLogAlthoughTheV3StoreHangs() {
+        for (int i = 0; i < 3; i++) {
+            submit(1, SMALL);
+            queue.applied(inFlight.remove().number(), List.of(new V3Outcome(0, new CompletableFuture<Void>())));
+        }
+        submit(2, SMALL);
+        pass(400);
+        assertEquals(0, bytesInFlight());
+
+        pass(100);
+
+        assertEquals(2 * SMALL, bytesInFlight());
+    }
+
+    @Test
     void aWriteDoesNotTimeOutWithOneThatHasWaitedLongForALeader() {
         leader = false;
         CompletableFuture<CommandOutcome> early = submit(1, SMALL).getFirst();
