@@ -71,6 +71,15 @@ final class ResponseQueue {
         return steps.isEmpty() && batch.isEmpty();
     }
 
+    /// Whether any message is not in memory.
+    boolean needsDisk() {
+        return steps.stream().anyMatch(ResponseQueue::needsDisk);
+    }
+
+    static boolean needsDisk(@Nullable Step step) {
+        return step instanceof Step.Slices slices && !slices.message().isInMemory();
+    }
+
     /// The memory of the small messages, or more than [#READY_BYTES] behind a large one.
     long bytes() {
         return batchBytes + (steps.isEmpty() ? 0 : READY_BYTES);

@@ -150,8 +150,7 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
 
     @Override
     public synchronized boolean mustRead() {
-        return writing instanceof ResponseQueue.Step.Slices slices
-                && !slices.message().isInMemory();
+        return ResponseQueue.needsDisk(writing) || waiting.needsDisk();
     }
 
     @Override

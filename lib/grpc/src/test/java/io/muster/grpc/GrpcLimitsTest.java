@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.BytesValue;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
@@ -17,6 +18,9 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -260,6 +264,48 @@ class GrpcLimitsTest {
             assertEquals("INTERNAL_ERROR", client.outcome(stalled));
             assertFalse(client.isReset(silent));
         });
+    }
+
+    @Test
+    void lenientPortEndsAStalledStreamWhoseNextMessageIsOnDisk() throws Exception {
+        run(SHORT, LENIENT, (port, client) -> {
+            int stalled = client.open(STREAM);
+            client.flush();
+            Stream.Answers<BytesValue> responses = port.nextStream().responses();
+            responses.send(FrameClient.value(BUDGET / 3));
+            CompletableFuture<Boolean> closed = new CompletableFuture<>();
+            responses.sendSliced(new OnDisk(closed));
+
+            assertEquals("INTERNAL_ERROR", client.outcome(stalled));
+            TestPort.await("the release of the message", closed::isDone);
+        });
+    }
+
+    private record OnDisk(CompletableFuture<Boolean> closed) implements Outgoing.Sliced {
+        @Override
+        public long size() {
+            return 1;
+        }
+
+        @Override
+        public ByteString next(int max) {
+            return ByteString.EMPTY;
+        }
+
+        @Override
+        public CompletionStage<Optional<Refusal>> load() {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public boolean isInMemory() {
+            return false;
+        }
+
+        @Override
+        public void close() {
+            closed.complete(true);
+        }
     }
 
     @Test
