@@ -6,6 +6,7 @@ import io.muster.api.v3.watch.HistoryScan.Page;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.events.InterestSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,7 +49,7 @@ final class HistoryPasses {
     }
 
     static final class Pass {
-        private final WatchSet watches;
+        private final InterestSet<V3Watch> watches;
 
         /// Watches that have left while a reader uses [#watches].
         private final List<V3Watch> left = new ArrayList<>(0);
@@ -57,7 +58,7 @@ final class HistoryPasses {
         private boolean reading;
         private int failures;
 
-        private Pass(WatchSet watches, long next) {
+        private Pass(InterestSet<V3Watch> watches, long next) {
             this.watches = watches;
             this.next = next;
         }
@@ -99,9 +100,9 @@ final class HistoryPasses {
         Pass pass = atLarge.get(watch.next);
         if (pass == null) {
             pass = waiting.computeIfAbsent(
-                    watch.next, next -> new Pass(new WatchSet(context.scheduler()::random), next));
+                    watch.next, next -> new Pass(new InterestSet<>(context.scheduler()::random), next));
         }
-        pass.watches.add(watch);
+        pass.watches.add(watch.interest, watch);
         watch.pass = pass;
         if (!startDue) {
             // Watches that begin to lag together start together.
@@ -180,7 +181,7 @@ final class HistoryPasses {
     }
 
     /// Runs on a reader thread, possibly more than once.
-    private Outcome scan(WatchSet watches, long from, Function<HistoryScan, Page> step) {
+    private Outcome scan(InterestSet<V3Watch> watches, long from, Function<HistoryScan, Page> step) {
         try (SharedView view = new SharedView(context.view(), context.readers())) {
             long compacted = view.view().state().compactRevision();
             if (from < compacted) {
@@ -204,10 +205,10 @@ final class HistoryPasses {
                 large = page.nextIsLarge();
             }
             case Result.Ok<Outcome>(Outcome.Compacted(long revision)) ->
-                pass.watches.watches().forEach(watch -> watch.session.compacted(watch, revision));
+                pass.watches.members().forEach(watch -> watch.session.compacted(watch, revision));
             case Result.Failed<Outcome>(V3Error error) -> {
                 if (++pass.failures == ATTEMPTS || error.equals(V3Context.DAMAGED)) {
-                    pass.watches.watches().forEach(watch -> watch.session.fail(UNREADABLE));
+                    pass.watches.members().forEach(watch -> watch.session.fail(UNREADABLE));
                 }
             }
         }
@@ -245,8 +246,8 @@ final class HistoryPasses {
         if (one.watches.size() < other.watches.size()) {
             return merge(other, one);
         }
-        for (V3Watch watch : other.watches.watches()) {
-            one.watches.add(watch);
+        for (V3Watch watch : other.watches.members()) {
+            one.watches.add(watch.interest, watch);
             watch.pass = one;
         }
         return one;

@@ -1,8 +1,9 @@
 package io.muster.api.v3.watch;
 
 import io.muster.api.v3.call.SharedView;
-import io.muster.api.v3.watch.RangeIndex.Group;
 import io.muster.grpc.v3.Event;
+import io.muster.mvcc.events.InterestSet;
+import io.muster.mvcc.events.RangeIndex.Group;
 import io.muster.mvcc.kv.EventCursor;
 import io.muster.mvcc.kv.StoredEvent;
 import java.util.ArrayList;
@@ -39,12 +40,12 @@ final class HistoryScan {
     private record Match(StoredEvent event, long row, List<Group<V3Watch>> groups, boolean prevKv) {}
 
     private final SharedView view;
-    private final WatchSet watches;
+    private final InterestSet<V3Watch> watches;
     private final WatchUsage usage;
     private final Map<Group<V3Watch>, StoredEvents> stored = new LinkedHashMap<>();
 
     /// @param watches must not change meanwhile
-    HistoryScan(SharedView view, WatchSet watches, WatchUsage usage) {
+    HistoryScan(SharedView view, InterestSet<V3Watch> watches, WatchUsage usage) {
         this.view = view;
         this.watches = watches;
         this.usage = usage;

@@ -1,10 +1,11 @@
 package io.muster.api.v3.watch;
 
 import io.muster.api.v3.call.V3Context;
-import io.muster.api.v3.watch.RangeIndex.Group;
 import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.mvcc.api.Revision;
+import io.muster.mvcc.events.InterestSet;
+import io.muster.mvcc.events.RangeIndex.Group;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,7 +38,7 @@ final class LiveEvents {
     private final WatchUsage usage;
 
     /// The synced watches, and those that have begun to lag but are in no pass yet.
-    private final WatchSet watches;
+    private final InterestSet<V3Watch> watches;
 
     /// Consecutive revisions up to [#revision]. Without them, a watch that reads from the store might never catch up
     /// with a steady flow of writes.
@@ -55,7 +56,7 @@ final class LiveEvents {
         long audience;
 
         /// False if there are too many.
-        boolean add(Revision next, WatchSet watches) {
+        boolean add(Revision next, InterestSet<V3Watch> watches) {
             for (Event event : next.events()) {
                 watches.match(event.getKv().getKey(), event.getType() == Event.EventType.DELETE, group -> {
                     List<Event> found = events.computeIfAbsent(group, _ -> new ArrayList<>());
@@ -74,7 +75,7 @@ final class LiveEvents {
     LiveEvents(V3Context context, WatchUsage usage) {
         this.context = context;
         this.usage = usage;
-        this.watches = new WatchSet(context.scheduler()::random);
+        this.watches = new InterestSet<>(context.scheduler()::random);
     }
 
     /// The revision up to which all synced watches have got their events.
@@ -85,26 +86,26 @@ final class LiveEvents {
     /// Syncs a new watch; false if it needs the store for that.
     boolean join(V3Watch watch) {
         if (watch.next > revision) {
-            watches.add(watch);
+            watches.add(watch.interest, watch);
             return true;
         }
-        WatchSet alone = new WatchSet(context.scheduler()::random);
-        alone.add(watch);
+        InterestSet<V3Watch> alone = new InterestSet<>(context.scheduler()::random);
+        alone.add(watch.interest, watch);
         return join(alone, watch.next);
     }
 
     /// Syncs watches that have got all events before a revision; false if they need the store for that.
-    boolean join(WatchSet joining, long from) {
+    boolean join(InterestSet<V3Watch> joining, long from) {
         Matches matches = new Matches();
         if (from <= revision && !matchRecent(joining, from, matches)) {
             return false;
         }
         Set<WatchSession> sessions = new LinkedHashSet<>();
-        for (V3Watch watch : joining.watches()) {
+        for (V3Watch watch : joining.members()) {
             watch.next = from;
             watch.pass = null;
             watch.session.backlog().remove(watch);
-            watches.add(watch);
+            watches.add(watch.interest, watch);
             sessions.add(watch.session);
         }
         deliver(matches);
@@ -145,7 +146,7 @@ final class LiveEvents {
         skipTo(batch.upTo());
     }
 
-    private boolean matchRecent(WatchSet joining, long from, Matches matches) {
+    private boolean matchRecent(InterestSet<V3Watch> joining, long from, Matches matches) {
         if (recent.isEmpty()
                 || from < recent.getFirst().number()
                 || from <= context.log().state().compactRevision()) {
@@ -210,7 +211,7 @@ final class LiveEvents {
         revision = last;
         recent.clear();
         recentBytes = 0;
-        for (V3Watch watch : watches.watches()) {
+        for (V3Watch watch : watches.members()) {
             if (watch.isAt(last - 1)) {
                 watch.session.backlog().add(watch, first);
             }

@@ -4,6 +4,7 @@ import io.muster.grpc.log.Identity;
 import io.muster.grpc.v3.Event;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.events.Interest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

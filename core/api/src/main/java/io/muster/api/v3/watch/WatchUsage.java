@@ -8,6 +8,7 @@ import io.muster.common.os.HeapShare;
 import io.muster.grpc.v3.Event;
 import io.muster.http.server.Limit;
 import io.muster.mvcc.api.KeyRange;
+import io.muster.mvcc.events.Interest;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 

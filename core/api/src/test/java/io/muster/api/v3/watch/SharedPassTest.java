@@ -34,7 +34,7 @@ class SharedPassTest {
         List<Watching> streams = new ArrayList<>();
         for (int i = 0; i < WATCHES; i++) {
             streams.add(new Watching(member.client)
-                    .create(range("i" + "a".repeat(i), "j").setStartRevision(2L + i * startStep))
+                    .create(range("i" + "a".repeat(i), "j").setStartRevision(2 + (long) i * startStep))
                     .skip());
             if (i % 25 == 0) {
                 readOnce();

@@ -1,4 +1,4 @@
-package io.muster.api.v3.watch;
+package io.muster.mvcc.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

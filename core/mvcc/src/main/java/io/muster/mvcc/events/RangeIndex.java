@@ -1,4 +1,4 @@
-package io.muster.api.v3.watch;
+package io.muster.mvcc.events;
 
 import com.google.protobuf.ByteString;
 import io.muster.mvcc.api.KeyRange;
@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the key ranges that contain a key, in logarithmic time for each. It is an interval tree, balanced as a treap.
-final class RangeIndex<T> {
+public final class RangeIndex<T> {
     /// The members that have the same interest.
-    static final class Group<T> {
+    public static final class Group<T> {
         private final Set<T> members = LinkedHashSet.newLinkedHashSet(1);
         private final Interest interest;
         private final byte[] start;
@@ -32,12 +32,12 @@ final class RangeIndex<T> {
             this.priority = priority;
         }
 
-        Interest interest() {
+        public Interest interest() {
             return interest;
         }
 
         /// In the order in which they were added.
-        Set<T> members() {
+        public Set<T> members() {
             return members;
         }
 

@@ -1,12 +1,12 @@
-package io.muster.api.v3.watch;
+package io.muster.mvcc.events;
 
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchCreateRequest.FilterType;
 import io.muster.mvcc.api.KeyRange;
 
 /// What decides the events of a watch and their form. Watches with equal interests share them.
-record Interest(KeyRange range, boolean noPut, boolean noDelete, boolean prevKv, boolean fragment) {
-    static Interest of(KeyRange range, WatchCreateRequest request) {
+public record Interest(KeyRange range, boolean noPut, boolean noDelete, boolean prevKv, boolean fragment) {
+    public static Interest of(KeyRange range, WatchCreateRequest request) {
         return new Interest(
                 range,
                 request.getFiltersList().contains(FilterType.NOPUT),
