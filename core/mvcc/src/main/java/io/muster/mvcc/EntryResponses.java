@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Limits the responses of one log entry, which every member builds, also at a replay. Large ones are left incomplete.
 ///
-/// Below cluster version 4, a command that exceeds a limit fails instead, so those limits are part of the log's
-// meaning.
+/// Below cluster version 4, a command that exceeds a limit fails instead, so those limits are part of the
+/// log's meaning.
 final class EntryResponses implements ResponseMemory {
     static final int MAX_BYTES = 32 << 20;
     static final V3Error TOO_LARGE = new V3Error(

@@ -77,12 +77,18 @@ final class ReadLanes implements Readers {
 
     @Override
     public <T> CompletableFuture<T> query(Supplier<T> query) {
-        return submit(query, 0);
-    }
-
-    @Override
-    public <T> CompletableFuture<T> step(Supplier<T> step) {
-        return submit(step, 1);
+        CompletableFuture<T> result = new CompletableFuture<>();
+        enter(new Read(
+                () -> {
+                    try {
+                        T value = query.get();
+                        return () -> result.complete(value);
+                    } catch (RuntimeException | Error e) {
+                        return () -> result.completeExceptionally(e);
+                    }
+                },
+                0));
+        return result;
     }
 
     @Override
@@ -94,21 +100,6 @@ final class ReadLanes implements Readers {
                 throw new Abandoned();
             }
         }
-    }
-
-    private <T> CompletableFuture<T> submit(Supplier<T> query, int lane) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        enter(new Read(
-                () -> {
-                    try {
-                        T value = query.get();
-                        return () -> result.complete(value);
-                    } catch (RuntimeException | Error e) {
-                        return () -> result.completeExceptionally(e);
-                    }
-                },
-                lane));
-        return result;
     }
 
     private void enter(Read read) {

@@ -22,12 +22,17 @@ final class RunningServices {
     private static final Duration TICK = Duration.ofMillis(100);
 
     private static final int PROCESSORS = Runtime.getRuntime().availableProcessors();
-    // A row takes about half a microsecond. Short reads get more places than processors, to overlap disk waits.
+    // Short reads get more places than processors, to overlap waits for the disk.
+    private static final int SHORT_READS = Math.max(8, 2 * PROCESSORS);
+    private static final int LONGER_READS = Math.max(2, PROCESSORS / 2);
+    // A row takes about half a microsecond. A read waits for at most four times its own work of each other read.
     private static final List<ReadLanes.Size> LANES = List.of(
-            new ReadLanes.Size(Math.max(8, 2 * PROCESSORS), 10_000),
-            new ReadLanes.Size(Math.max(4, PROCESSORS), 200_000),
-            new ReadLanes.Size(Math.max(2, PROCESSORS / 2), 4_000_000),
-            new ReadLanes.Size(Math.max(2, PROCESSORS / 2), Long.MAX_VALUE));
+            new ReadLanes.Size(SHORT_READS, 10_000),
+            new ReadLanes.Size(LONGER_READS, 40_000),
+            new ReadLanes.Size(LONGER_READS, 160_000),
+            new ReadLanes.Size(LONGER_READS, 640_000),
+            new ReadLanes.Size(LONGER_READS, 2_500_000),
+            new ReadLanes.Size(LONGER_READS, Long.MAX_VALUE));
     private static final int PAUSED_READS = 32;
 
     private final ThreadPoolExecutor readers;

@@ -45,7 +45,6 @@ class ReadLanesTest {
 
         assertEquals(5, await(lanes.query(() -> work(5))));
         assertEquals(50, await(lanes.query(() -> work(50))));
-        assertEquals(50, await(lanes.step(() -> work(50))));
         eventually("one running and some paused reads", () -> inLastLane.get() == 1 && threads.get() <= 1 + PAUSES);
 
         disk.complete(true);

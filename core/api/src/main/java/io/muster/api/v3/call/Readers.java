@@ -13,11 +13,6 @@ public interface Readers extends Executor {
         return CompletableFuture.supplyAsync(query, this);
     }
 
-    /// Like [#query], for one of the many steps of a long job. It gives way to short queries from the start.
-    default <T> CompletableFuture<T> step(Supplier<T> step) {
-        return query(step);
-    }
-
     /// Counts work of the calling thread's query, in rows. Does nothing for other tasks.
     default void worked(int rows) {}
 }

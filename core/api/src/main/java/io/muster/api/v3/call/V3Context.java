@@ -188,7 +188,7 @@ public record V3Context(
 
     @Override
     public <T> CompletableFuture<Result<T>> readPart(Supplier<Result<T>> read) {
-        return readers.step(() -> guarded(read)).exceptionally(fault -> report("reading a part of a response", fault)
+        return readers.query(() -> guarded(read)).exceptionally(fault -> report("reading a part of a response", fault)
                 .result());
     }
 
