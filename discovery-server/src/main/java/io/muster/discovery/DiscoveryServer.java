@@ -2,6 +2,7 @@ package io.muster.discovery;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
+import io.muster.common.admission.RequestMemory;
 import io.muster.common.os.HeapShare;
 import io.muster.common.tls.TlsFiles;
 import io.muster.discovery.backend.Backend;
@@ -226,6 +227,7 @@ public final class DiscoveryServer implements AutoCloseable {
                         callBytes,
                         metrics.meters()),
                 usage.bodyBytes,
+                new RequestMemory(usage.bodyBytes, Duration.ZERO),
                 usage.responseBytes,
                 edge.port().patience(),
                 usage::clientWasTooSlow,

@@ -119,7 +119,7 @@ final class Calls {
                         handler(
                                 false,
                                 (call, caller) -> new SingleCall<>(
-                                        call, caller, connection(call).streams(), limits, single.server())));
+                                        call, caller, connection(call).streams(), single.server())));
             case Services.Streaming<Q, A> streaming ->
                 ServerMethodDefinition.create(
                         descriptor(streaming.method(), MethodType.BIDI_STREAMING),

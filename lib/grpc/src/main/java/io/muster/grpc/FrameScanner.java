@@ -30,9 +30,19 @@ final class FrameScanner {
         this.isContinued = isContinued;
     }
 
+    /// Learns of a message when its prefix is complete.
+    interface MessageListener {
+        void declared(long length, boolean compressed);
+    }
+
     /// For the gRPC messages of one call.
-    static FrameScanner ofMessages() {
-        return new FrameScanner(MESSAGE_PREFIX_BYTES, prefix -> Integer.toUnsignedLong(prefix.getInt(1)), _ -> false);
+    static FrameScanner ofMessages(MessageListener listener) {
+        ToLongFunction<ByteBuffer> length = prefix -> {
+            long bytes = Integer.toUnsignedLong(prefix.getInt(1));
+            listener.declared(bytes, prefix.get(0) != 0);
+            return bytes;
+        };
+        return new FrameScanner(MESSAGE_PREFIX_BYTES, length, _ -> false);
     }
 
     /// For the HTTP/2 frames of a client. The preface is part of the first frame, and a header block is one frame.

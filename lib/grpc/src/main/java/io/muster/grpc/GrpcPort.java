@@ -1,6 +1,7 @@
 package io.muster.grpc;
 
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.RequestMemory;
 import io.muster.common.net.RequestStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -32,7 +33,8 @@ public final class GrpcPort implements AutoCloseable {
     /// @param messageBytes the largest message of a client
     /// @param calls the most calls at once on one connection
     /// @param callBytes the budget for the fixed cost of open calls
-    /// @param bodyBytes the budget for requests, from their first byte until they are served
+    /// @param bodyBytes the budget for input that has no memory of `requests`
+    /// @param requests the memory of messages until they are served
     /// @param responseBytes the budget for responses, until the socket has accepted them
     /// @param timeout how long a client may take to complete a frame or a message, or read nothing
     /// @param onTimeout counts a client that took longer
@@ -42,6 +44,7 @@ public final class GrpcPort implements AutoCloseable {
             int calls,
             Budget callBytes,
             Budget bodyBytes,
+            RequestMemory requests,
             Budget responseBytes,
             Duration timeout,
             Runnable onTimeout,

@@ -20,8 +20,6 @@ import java.util.logging.Logger;
 record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
     private static final int RESETS_MAX = 200;
     private static final int RESETS_SECONDS = 10;
-    private static final int STRICT_WINDOW_BYTES = 64 << 10;
-    private static final int WINDOW_BYTES = 1 << 20;
 
     /// Starts a server, which takes a moment.
     static GrpcServer start(Supplier<Services> services, GrpcPort.Limits limits, Entrance entrance) {
@@ -48,7 +46,8 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
                 .maxConcurrentCallsPerConnection(limits.calls())
                 .maxInboundMetadataSize(limits.headerBytes())
                 .maxInboundMessageSize(limits.messageBytes())
-                .flowControlWindow(policy.strict() ? STRICT_WINDOW_BYTES : WINDOW_BYTES);
+                .flowControlWindow(
+                        limits.requests().waits() ? ReceiveWindows.FIRST_BYTES : ReceiveWindows.STREAM_BYTES);
         if (policy.strict()) {
             builder.maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS);
         }

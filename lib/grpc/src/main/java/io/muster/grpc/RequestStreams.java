@@ -150,6 +150,11 @@ final class RequestStreams extends Http2FrameListenerDecorator {
         }
 
         @Override
+        public void expect(int bytes) {
+            calls.writer().schedule(() -> calls.windows().expect(stream, bytes));
+        }
+
+        @Override
         public void reset() {
             calls.writer().schedule(() -> {
                 if (isWritable()) {

@@ -15,12 +15,12 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
     private final ServerCall<?, MessageLite> call;
     private final GrpcCaller caller;
     private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server;
-    private final Allowance input;
+    private final MessageIntake intake;
     private final Allowance output;
     private final StreamWriter writer;
     private final int id;
     private Outgoing.@Nullable Sliced sending;
-    private @Nullable Q question;
+    private @Nullable EncodedRequest<Q> question;
     private boolean decided;
     private CompletableFuture<?> served = CompletableFuture.completedFuture(null);
 
@@ -28,48 +28,33 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
             ServerCall<?, MessageLite> call,
             GrpcCaller caller,
             StreamGuard guard,
-            GrpcPort.Limits limits,
             BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server) {
         this.call = call;
         this.caller = caller;
         this.server = server;
         this.writer = guard.writer();
         this.id = guard.newestStream();
-        this.input = new Allowance(limits.bodyBytes());
+        this.intake = guard.intake();
         this.output = caller.responseMemory();
-        // the question, and the news that there is no second one
-        call.request(2);
+        intake.request(call);
     }
 
     @Override
     public void onMessage(EncodedRequest<Q> message) {
-        if (input.grow(message.heapBytes())) {
-            question = message.parse();
-            if (question == null) {
-                refuse(message.refusal());
-            }
-        } else {
-            refuse(new Refusal(Code.RESOURCE_EXHAUSTED, input.refusal()));
-        }
+        question = message;
     }
 
     @Override
     public void onHalfClose() {
-        if (question == null || decided) {
+        EncodedRequest<Q> encoded = question;
+        question = null;
+        if (encoded == null || decided) {
             refuse(new Refusal(Code.INVALID_ARGUMENT, "the call has no message"));
             return;
         }
-        CompletionStage<GrpcReply<Outgoing>> reply = server.apply(question, caller);
-        decided = true;
-        question = null;
-        // Not a stage of the reply, which would keep the response on the heap while it is sent.
-        CompletableFuture<?> responded = new CompletableFuture<>();
-        served = responded;
-        var _ = reply.whenComplete((outcome, fault) -> {
-            responded.complete(null);
-            input.close();
-            // On the connection's thread, the headers, the message and the status share one flush.
-            writer.schedule(() -> respond(outcome, fault));
+        var _ = intake.serve(encoded, this::serve, this::refuse).exceptionally(fault -> {
+            writer.schedule(() -> fail(fault));
+            return false;
         });
     }
 
@@ -85,10 +70,6 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
 
     @Override
     public void onComplete() {
-        // A request that is being served stays in memory after its client has left.
-        if (!decided) {
-            input.close();
-        }
         if (sending != null) {
             sending.close();
         }
@@ -105,14 +86,31 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
         if (!decided) {
             decided = true;
             question = null;
-            input.close();
+            intake.close();
             Calls.refuse(call, refusal);
         }
     }
 
+    private CompletionStage<?> serve(Q request) {
+        decided = true;
+        // Not a stage of the reply, which would keep the response on the heap while it is sent.
+        CompletableFuture<?> responded = new CompletableFuture<>();
+        var _ = server.apply(request, caller).whenComplete((outcome, fault) -> {
+            responded.complete(null);
+            // On the connection's thread, the headers, the message and the status share one flush.
+            writer.schedule(() -> respond(outcome, fault));
+        });
+        served = responded;
+        return responded;
+    }
+
+    private void fail(Throwable fault) {
+        call.close(Status.INTERNAL.withDescription(fault.toString()), new Metadata());
+    }
+
     private void respond(GrpcReply<Outgoing> reply, @Nullable Throwable fault) {
         if (fault != null) {
-            call.close(Status.INTERNAL.withDescription(fault.toString()), new Metadata());
+            fail(fault);
             return;
         }
         switch (reply) {

@@ -22,6 +22,8 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
     private final ServerCall<?, ?> call;
     private final GrpcPort.Limits limits;
     private final Allowance output;
+    private final StreamGuard guard;
+    private final MessageIntake intake;
     private final StreamWriter writer;
     private final int id;
     private final Stream<Q> stream;
@@ -53,33 +55,23 @@ final class StreamCall<Q extends MessageLite, A extends MessageLite> extends Ser
             output.leaveSpare();
         }
         this.waiting = new ResponseQueue(output);
+        this.guard = guard;
+        this.intake = guard.intake();
         this.writer = guard.writer();
         this.id = guard.newestStream();
         this.stream = server.apply(this, caller);
-        call.request(1);
+        intake.request(call);
     }
 
     @Override
     public void onMessage(EncodedRequest<Q> encoded) {
-        Allowance input = new Allowance(limits.bodyBytes());
-        if (!input.grow(encoded.heapBytes())) {
-            abort(input.refusal());
-            return;
-        }
-        Q message = encoded.parse();
-        if (message == null) {
-            input.close();
-            refuseAfterPause(encoded.refusal());
-            return;
-        }
-        CompletionStage<Void> stage = stream.take(message);
+        CompletionStage<Boolean> stage = intake.serve(encoded, stream::take, this::refuseAfterPause);
         taken = stage;
-        var _ = stage.whenComplete((_, fault) -> {
-            input.close();
-            if (fault == null) {
-                call.request(1);
-            } else {
+        var _ = stage.whenComplete((served, fault) -> {
+            if (fault != null) {
                 abort(fault.toString());
+            } else if (served) {
+                guard.run(() -> intake.request(call));
             }
         });
     }

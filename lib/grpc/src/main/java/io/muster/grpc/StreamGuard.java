@@ -37,6 +37,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
     private final LazyCalls calls;
     private final Map<Integer, StreamUsage> streams = new HashMap<>();
     private final StreamWriter writer;
+    private final ReceiveWindows windows;
 
     private StreamGuard(
             Http2ConnectionHandler http2, ChannelHandlerContext context, GrpcPort.Limits limits, LazyCalls calls) {
@@ -46,6 +47,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         this.limits = limits;
         this.calls = calls;
         this.writer = new StreamWriter(http2, context);
+        this.windows = new ReceiveWindows(http2, context);
     }
 
     /// @param context of gRPC's HTTP/2 handler, which has read nothing yet
@@ -54,11 +56,32 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         StreamGuard guard = new StreamGuard(http2, context, limits, calls);
         http2.decoder().frameListener(guard);
         http2.connection().addListener(guard.new Endings());
+        if (limits.requests().waits()) {
+            guard.windows.openConnection();
+        }
         return guard;
     }
 
     StreamWriter writer() {
         return writer;
+    }
+
+    ReceiveWindows windows() {
+        return windows;
+    }
+
+    /// The intake of the newest stream.
+    MessageIntake intake() {
+        return Objects.requireNonNull(streams.get(newestStream())).intake();
+    }
+
+    /// Runs a task on the connection's thread: at once, if this is that thread.
+    void run(Runnable task) {
+        if (context.executor().inEventLoop()) {
+            task.run();
+        } else {
+            writer.schedule(task);
+        }
     }
 
     /// The ID of the stream that the client has opened last. gRPC starts a call while it reads the headers.
@@ -95,11 +118,13 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             if (!enter(methods.mayWait(path))) {
                 throw rejected(id, overBudget(unary, limits.callBytes()));
             }
-            StreamUsage usage = new StreamUsage(
-                    http2.connection(), http2.connection().stream(id), unary, new Allowance(limits.bodyBytes()));
+            StreamUsage usage = new StreamUsage(http2.connection(), id, unary, limits, writer, windows);
             streams.put(id, usage);
             if (!usage.admit(headers)) {
                 throw rejected(id, overBudget(unary, limits.bodyBytes()));
+            }
+            if (!unary && !last && limits.requests().waits()) {
+                windows.widen(http2.connection().stream(id));
             }
         }
         super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
@@ -113,11 +138,14 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             throw Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "the call was rejected");
         }
         if (!usage.isRefused()) {
-            boolean fits = usage.admit(data);
+            usage.count(data);
             if (usage.longestMessage() > limits.messageBytes()) {
                 usage.refuse(Refusal.tooLarge(usage.longestMessage(), limits.messageBytes()));
-            } else if (!fits) {
-                usage.refuse(overBudget(usage.isUnary(), limits.bodyBytes()));
+            } else {
+                usage.intake().received(data.readableBytes(), last);
+                if (!usage.isRefused() && !usage.isCovered()) {
+                    usage.refuse(overBudget(usage.isUnary(), limits.bodyBytes()));
+                }
             }
         }
         if (usage.isRefused()) {
@@ -143,6 +171,12 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             usage.granted(increment);
         }
         super.onWindowUpdateRead(ctx, id, increment);
+    }
+
+    @Override
+    public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
+        windows.settingsApplied();
+        super.onSettingsAckRead(ctx);
     }
 
     /// Resets the streams of slow clients. Call once per client timeout.

@@ -16,7 +16,7 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /// The input that one HTTP/2 stream holds in memory, and its progress. For the connection's thread.
-final class StreamUsage implements AutoCloseable {
+final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     // The objects around each header and each frame. A client chooses how small they are.
     private static final int OVERHEAD_BYTES = 128;
 
@@ -24,9 +24,14 @@ final class StreamUsage implements AutoCloseable {
     private final Http2Stream stream;
     private final boolean unary;
     private final Allowance input;
-    private final FrameScanner messages = FrameScanner.ofMessages();
+    private final StreamWriter writer;
+    private final ReceiveWindows windows;
+    private final MessageIntake intake;
+    private final FrameScanner messages;
     private final ProgressCheck progress = new ProgressCheck();
     private final Queue<Frames> unread = new ArrayDeque<>(1);
+    private long headerBytes;
+    private long frameBytes;
     private long incompleteBytes;
     private long granted;
     private Calls.@Nullable Working call;
@@ -36,30 +41,46 @@ final class StreamUsage implements AutoCloseable {
     private record Frames(long end, long bytes) {}
 
     /// @param unary whether the request is complete only when the client ends it
-    StreamUsage(Http2Connection connection, Http2Stream stream, boolean unary, Allowance input) {
+    StreamUsage(
+            Http2Connection connection,
+            int id,
+            boolean unary,
+            GrpcPort.Limits limits,
+            StreamWriter writer,
+            ReceiveWindows windows) {
         this.connection = connection;
-        this.stream = stream;
+        this.stream = connection.stream(id);
         this.unary = unary;
-        this.input = input;
+        this.input = new Allowance(limits.bodyBytes());
+        this.writer = writer;
+        this.windows = windows;
+        this.intake = new MessageIntake(this, limits, unary);
+        this.messages = intake.messages();
+    }
+
+    MessageIntake intake() {
+        return intake;
     }
 
     /// Counts the headers until the stream ends; false if they exceed the budget.
     boolean admit(Http2Headers headers) {
-        long bytes = 0;
         for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            bytes += header.getKey().length() + header.getValue().length() + OVERHEAD_BYTES / 2;
+            headerBytes += header.getKey().length() + header.getValue().length() + OVERHEAD_BYTES / 2;
         }
-        return input.grow(bytes);
+        return isCovered();
     }
 
-    /// Counts a DATA frame until gRPC has read every message in it; false if it exceeds the budget.
-    boolean admit(ByteBuf data) {
+    /// Whether the budget has room for the input that no message has reserved.
+    boolean isCovered() {
+        return input.cover(unreservedBytes());
+    }
+
+    /// Counts a DATA frame until gRPC has read every message in it.
+    void count(ByteBuf data) {
         long bytes = (long) data.readableBytes() + OVERHEAD_BYTES;
         long boundary = messages.boundary();
         messages.scan(data);
-        if (!input.grow(bytes)) {
-            return false;
-        }
+        frameBytes += bytes;
         if (!messages.isWithinFrame()) {
             unread.add(new Frames(messages.boundary(), incompleteBytes + bytes));
             incompleteBytes = 0;
@@ -69,7 +90,24 @@ final class StreamUsage implements AutoCloseable {
         } else {
             incompleteBytes += bytes;
         }
-        return true;
+    }
+
+    @Override
+    public void schedule(Runnable task) {
+        writer.schedule(task);
+    }
+
+    @Override
+    public void expect(int bytes) {
+        windows.expect(stream, bytes);
+        writer.schedule(() -> {}); // flushes
+    }
+
+    @Override
+    public void resumed() {
+        if (stream.state() != Http2Stream.State.CLOSED) {
+            releaseReadFrames(!stream.state().remoteSideOpen());
+        }
     }
 
     void servedBy(Calls.Working working) {
@@ -77,8 +115,10 @@ final class StreamUsage implements AutoCloseable {
     }
 
     /// Ends the call with a status. One that nobody serves is ending already.
-    void refuse(Refusal refusal) {
+    @Override
+    public void refuse(Refusal refusal) {
         refused = true;
+        intake.close();
         if (call != null) {
             call.refuse(refusal);
         }
@@ -99,12 +139,16 @@ final class StreamUsage implements AutoCloseable {
 
     /// @param last whether the client has just ended its request
     void releaseReadFrames(boolean last) {
-        if (unary && !last) {
-            return; // gRPC keeps the message until the client ends the request
+        // gRPC keeps a unary message until the client ends the request.
+        if (!unary || last) {
+            long read = messages.scanned() - unreadBytes();
+            while (!unread.isEmpty() && unread.element().end() <= read) {
+                frameBytes -= unread.remove().bytes();
+            }
         }
-        long read = messages.scanned() - unreadBytes();
-        while (!unread.isEmpty() && unread.element().end() <= read) {
-            input.shrink(unread.remove().bytes());
+        long surplus = input.held() - unreservedBytes();
+        if (surplus > 0) {
+            input.shrink(surplus);
         }
     }
 
@@ -124,13 +168,19 @@ final class StreamUsage implements AutoCloseable {
                 || (call != null && call.mustRead())
                 || isHalfFull(limits.responseBytes());
         boolean writing = mustRead && output.hasFlowControlled(stream);
-        return progress.isTooSlow(
-                new Sample(awaiting, messages.completed(), messages.scanned(), writing, sent), limits.timeout());
+        // The time for a message starts again once it has its memory.
+        long steps = messages.completed() + intake.admitted();
+        return progress.isTooSlow(new Sample(awaiting, steps, messages.scanned(), writing, sent), limits.timeout());
     }
 
     @Override
     public void close() {
+        intake.close();
         input.close();
+    }
+
+    private long unreservedBytes() {
+        return headerBytes + intake.unreserved(frameBytes);
     }
 
     // While the server has not read what arrived, the client may be waiting for its window.
@@ -138,7 +188,7 @@ final class StreamUsage implements AutoCloseable {
         boolean incomplete = stream.state().remoteSideOpen() && (unary || messages.isWithinFrame());
         // gRPC keeps a streaming call that its client has ended without a message.
         boolean empty = (strict || unary) && messages.completed() == 0;
-        return (incomplete || empty) && unreadBytes() == 0;
+        return (incomplete || empty) && (unreadBytes() == 0 || intake.awaitsClient());
     }
 
     private static boolean isHalfFull(Budget budget) {

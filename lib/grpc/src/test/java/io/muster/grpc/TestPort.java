@@ -3,6 +3,7 @@ package io.muster.grpc;
 import com.google.protobuf.BytesValue;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.RequestMemory;
 import io.muster.common.net.RequestStream;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.testing.Eventually;
@@ -49,6 +50,7 @@ final class TestPort implements AutoCloseable {
     private final Server jetty = new Server();
     private final BlockingQueue<Served> streams = new LinkedBlockingQueue<>();
     private final GrpcPort.Limits limits;
+    private final Budget requestBytes;
     private final GrpcPort grpc;
     private final ServerConnector connector;
 
@@ -84,12 +86,15 @@ final class TestPort implements AutoCloseable {
     TestPort(long budgetBytes, Duration timeout, TestAuthority.@Nullable Identity identity, ClientPolicy policy)
             throws Exception {
         Budget responseBytes = new Budget("responses", budgetBytes);
+        Budget bodyBytes = new Budget("bodies", budgetBytes);
+        requestBytes = policy.strict() ? bodyBytes : new Budget("requests", budgetBytes);
         limits = new GrpcPort.Limits(
                 8 << 10,
                 1 << 20,
                 1000,
                 new Budget("calls", budgetBytes),
-                new Budget("bodies", budgetBytes),
+                bodyBytes,
+                new RequestMemory(requestBytes, policy.strict() ? Duration.ZERO : timeout),
                 responseBytes,
                 timeout,
                 () -> {},
@@ -144,7 +149,7 @@ final class TestPort implements AutoCloseable {
     }
 
     void awaitEmptyBudgets() {
-        for (Budget budget : List.of(limits.callBytes(), limits.bodyBytes(), limits.responseBytes())) {
+        for (Budget budget : List.of(limits.callBytes(), limits.bodyBytes(), requestBytes, limits.responseBytes())) {
             await("release of " + budget.refusal(), () -> budget.used() == 0);
         }
     }

@@ -241,7 +241,7 @@ class V3PortTest {
             String refusal = failure(kv.txn(TxnRequest.newBuilder()
                     .addSuccess(RequestOp.newBuilder().setRequestTxn(nested))
                     .build()));
-            assertTrue(refusal.matches("RESOURCE_EXHAUSTED .*--max-body-bytes.*"), refusal);
+            assertTrue(refusal.matches("RESOURCE_EXHAUSTED .*--max-body-bytes.*a retry cannot help.*"), refusal);
 
             var _ = kv.range(RangeRequest.parseFrom(new byte[] {(byte) 0xf8, 1, 1}));
             Call call = small.nextCall();
@@ -254,7 +254,7 @@ class V3PortTest {
             json.setReadTimeout(TIMEOUT_SECONDS * 1000);
             json.getOutputStream()
                     .write(("{\"compare\":[" + "{},".repeat(200_000) + "{}]}").getBytes(StandardCharsets.UTF_8));
-            assertEquals(503, json.getResponseCode());
+            assertEquals(413, json.getResponseCode());
             json.disconnect();
             small.awaitEmptyBudgets();
         }

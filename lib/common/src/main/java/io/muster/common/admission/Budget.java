@@ -3,7 +3,7 @@ package io.muster.common.admission;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A limit on something that requests share, such as watches or bytes of memory. A request beyond it is rejected at
-/// once and does not wait. Thread-safe.
+/// once; [RequestMemory] lets requests wait instead. Thread-safe.
 public class Budget {
 
     private final String limit;
@@ -29,12 +29,16 @@ public class Budget {
 
     /// Takes several units if at least `spare` remain for others.
     public final boolean enter(long units, long spare) {
-        if (used.addAndGet(units) <= most - spare) {
+        if (take(units, spare)) {
             return true;
         }
-        used.addAndGet(-units);
-        refused.incrementAndGet();
+        countRefusal();
         return false;
+    }
+
+    /// Like [#enter], for callers that wait: a failure does not count as a rejection.
+    public final boolean tryEnter(long units) {
+        return take(units, 0);
     }
 
     /// Takes units even beyond the limit, for what exists already.
@@ -76,5 +80,23 @@ public class Budget {
     /// The message of a rejection.
     public final String refusal() {
         return "this server has reached " + limit + "; try again later or use another server";
+    }
+
+    /// The message for a request that needs more than the whole budget.
+    final String excess(long units) {
+        return "the request needs " + units + " bytes of memory, more than " + limit
+                + "; a retry cannot help: send a smaller request, or raise the limit";
+    }
+
+    final void countRefusal() {
+        refused.incrementAndGet();
+    }
+
+    private boolean take(long units, long spare) {
+        if (used.addAndGet(units) <= most - spare) {
+            return true;
+        }
+        used.addAndGet(-units);
+        return false;
     }
 }

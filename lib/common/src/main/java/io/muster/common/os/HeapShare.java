@@ -22,6 +22,8 @@ public enum HeapShare {
 
     GRPC_CONNECTIONS(4),
     V3_CALLS(5),
+    /// What clients have sent ahead while their requests wait for memory.
+    WAITING_INPUT(4),
     /// The loaded parts of responses that are read while they are sent.
     V3_RESPONSE_PARTS(8),
     /// The order of large ranges that are not in key order.

@@ -5,10 +5,15 @@ import io.muster.common.admission.Audience;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.Budget;
 import io.muster.common.admission.Nesting;
+import io.muster.common.admission.RequestMemory;
 import io.muster.common.admission.Route;
 import io.muster.common.admission.RouteTable;
+import io.muster.common.admission.Shortage;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
@@ -31,6 +36,8 @@ public final class Exchange implements Consumer<@Nullable Object> {
     private RouteTable.Entry<Exchange, RouteHandler> entry = Routes.NOT_FOUND;
     private @Nullable Object caller;
     private byte[] body = NOTHING;
+    private RequestMemory.@Nullable Claim claim;
+    private @Nullable Shortage shortage;
     private boolean denied;
     private boolean deep;
 
@@ -100,6 +107,9 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     /// The message of a rejection, without a newline.
     public String explain(Rejection rejection) {
+        if (shortage != null) {
+            return shortage.text();
+        }
         return switch (rejection) {
             case TOO_LARGE ->
                 "the request body is larger than " + route().body().maxBytes() + " bytes";
@@ -166,10 +176,52 @@ public final class Exchange implements Consumer<@Nullable Object> {
         handler().reject(rejection, this);
     }
 
+    /// Whether the body waits for its memory. Otherwise it is rejected when [#bodyBudget] has no room.
+    boolean waitsForMemory() {
+        return route().audience() == Audience.V3_USERS;
+    }
+
+    /// The memory of a body that waits for it, until the response has been sent.
+    RequestMemory.Claim claim() {
+        if (claim == null) {
+            RequestMemory.Claim first = usage().v3Requests.claim();
+            claim = first;
+            Request.addCompletionListener(request, _ -> first.close());
+            if (endPoint() instanceof StreamEndPoint stream) {
+                stream.onStop(first::stopWaiting);
+            }
+        }
+        return claim;
+    }
+
+    /// Continues on the connection's thread once a change of [#claim] has an outcome.
+    void afterTurn(CompletableFuture<Optional<Shortage>> turn, Consumer<Optional<Shortage>> then) {
+        if (turn.isDone()) {
+            then.accept(turn.join());
+        } else {
+            request.addIdleTimeoutListener(_ -> turn.isDone());
+            var _ = turn.thenAccept(outcome -> ClientConnector.runWhereServed(request, () -> then.accept(outcome)));
+        }
+    }
+
+    EndPoint endPoint() {
+        return request.getConnectionMetaData().getConnection().getEndPoint();
+    }
+
+    void reject(Shortage cause) {
+        shortage = cause;
+        reject(Rejection.of(cause));
+    }
+
     private void serveJson() {
         Nesting.Json json = Nesting.ofJson(body);
         if (json.isTooDeep()) {
             reject(Rejection.DEEP_JSON);
+        } else if (claim != null) {
+            afterTurn(
+                    claim.resize(body.length + json.parsedBytes()),
+                    outcome -> outcome.ifPresentOrElse(
+                            this::reject, () -> handler().serve(this)));
         } else if (body.length <= RequestBody.SMALL_BYTES || hold(bodyBudget(), json.parsedBytes())) {
             handler().serve(this);
         } else {

@@ -1,9 +1,11 @@
 package io.muster.http.server;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.common.admission.Body;
+import io.muster.common.admission.RequestMemory;
 import io.muster.common.os.HeapShare;
 import java.time.Duration;
 import java.util.Optional;
@@ -41,6 +43,12 @@ public final class PortUsage {
     /// The requests of the v3 API, whose callers are not known yet. They cannot displace v2's permitted writes either.
     public final Limit v3BodyBytes;
 
+    /// Where the requests of the v3 API wait for [#v3BodyBytes].
+    public final RequestMemory v3Requests;
+
+    /// Input that has arrived before its request has memory, or before its route has read it.
+    public final Limit waitingBytes;
+
     public final Limit watches;
     public final Limit pendingWrites;
     public final Limit bodyBytes;
@@ -72,6 +80,17 @@ public final class PortUsage {
                 "unauthorized-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
         this.v3BodyBytes =
                 new Limit("v3-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
+        this.v3Requests = new RequestMemory(v3BodyBytes, limits.patience());
+        Gauge.builder("muster_limit_waiting", v3Requests, RequestMemory::waiting)
+                .description("How many requests wait, by limit.")
+                .tag("limit", "v3-body-bytes")
+                .register(meters);
+        long forWaiting = HeapShare.WAITING_INPUT.bytes();
+        this.waitingBytes = new Limit(
+                "waiting-input-bytes",
+                "its limit of " + forWaiting + " bytes for waiting requests",
+                forWaiting,
+                meters);
         long forResponses = HeapShare.RESPONSES.bytes();
         this.responseBytes = new Limit(
                 "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);

@@ -1,5 +1,7 @@
 package io.muster.http.server;
 
+import io.muster.common.admission.Shortage;
+
 /// The reason why admission rejects a request.
 public enum Rejection {
     /// The body exceeds its route's limit.
@@ -15,6 +17,10 @@ public enum Rejection {
 
     Rejection(int status) {
         this.status = status;
+    }
+
+    static Rejection of(Shortage shortage) {
+        return shortage.temporary() ? NO_ROOM : TOO_LARGE;
     }
 
     public int status() {

@@ -1,10 +1,14 @@
 package io.muster.http.server;
 
+import io.muster.common.admission.Allowance;
+import io.muster.common.admission.RequestMemory;
 import io.muster.common.admission.Reservation;
+import io.muster.common.admission.Shortage;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.AbstractEndPoint;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.RetainableByteBuffer;
@@ -12,7 +16,7 @@ import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /// The reader of a request's body as it arrives. It needs no thread, and has a limit of its own and one for
-/// all bodies together.
+/// all bodies together. A v3 body is read beyond its first bytes only once it has memory for its whole length.
 public final class RequestBody implements Runnable {
     static final int SMALL_BYTES = 8 << 10;
     private static final int TURN_BYTES = 32 << 10;
@@ -25,6 +29,10 @@ public final class RequestBody implements Runnable {
     private final @Nullable Reservation taken;
     private final Bytes bytes;
     private long received;
+    private boolean complete;
+    private boolean mustWait;
+    private RequestMemory.@Nullable Claim claim;
+    private volatile @Nullable Shortage tooSlow;
 
     private RequestBody(Exchange exchange, boolean keep) {
         this.exchange = exchange;
@@ -34,7 +42,8 @@ public final class RequestBody implements Runnable {
         this.keep = keep;
         // Small bodies are limited by the number of connections.
         boolean counted = keep && (request.getLength() < 0 || request.getLength() > SMALL_BYTES);
-        this.taken = counted ? exchange.bodyBudget().reserve() : null;
+        this.mustWait = counted && exchange.waitsForMemory();
+        this.taken = counted && !mustWait ? exchange.bodyBudget().reserve() : null;
         this.bytes = new Bytes(request.getComponents().getByteBufferPool());
     }
 
@@ -56,6 +65,9 @@ public final class RequestBody implements Runnable {
         if (taken != null) {
             Request.addCompletionListener(body.request, _ -> taken.close());
         }
+        if (!body.mustWait) {
+            body.expectAll();
+        }
         body.run();
     }
 
@@ -65,6 +77,11 @@ public final class RequestBody implements Runnable {
     public void run() {
         long turn = received;
         while (received - turn < TURN_BYTES) {
+            Shortage slow = tooSlow;
+            if (slow != null) {
+                giveUp(slow);
+                return;
+            }
             Content.Chunk chunk = request.read();
             if (chunk == null) {
                 request.demand(this);
@@ -75,7 +92,7 @@ public final class RequestBody implements Runnable {
                 return;
             }
             boolean room = take(chunk.getByteBuffer());
-            boolean last = chunk.isLast();
+            complete = chunk.isLast();
             chunk.release();
             if (!room) {
                 giveUp(Rejection.NO_ROOM);
@@ -86,7 +103,12 @@ public final class RequestBody implements Runnable {
                 giveUp(Rejection.TOO_LARGE);
                 return;
             }
-            if (last) {
+            // Not earlier, so that a client gets no memory by only declaring a length.
+            if (mustWait && received > (request.getLength() < 0 ? SMALL_BYTES : Allowance.FREE_BYTES)) {
+                awaitMemory();
+                return;
+            }
+            if (complete) {
                 exchange.bodyArrived(bytes.take());
                 return;
             }
@@ -94,17 +116,72 @@ public final class RequestBody implements Runnable {
         ClientConnector.runWhereServed(request, this);
     }
 
-    // Unread bytes would be taken for the next request.
+    private void awaitMemory() {
+        mustWait = false;
+        RequestMemory.Claim wanted = exchange.claim();
+        long length = complete ? received : request.getLength();
+        var turn = length < 0 ? wanted.resizeForAtMost(maxBytes) : wanted.resize(length);
+        Allowance early = new Allowance(usage.waitingBytes);
+        if (!turn.isDone() && !early.grow(received)) {
+            wanted.close();
+            giveUp(new Shortage(early.refusal(), true));
+            return;
+        }
+        exchange.afterTurn(turn, shortage -> {
+            early.close();
+            if (shortage.isPresent()) {
+                giveUp(shortage.get());
+            } else if (complete) {
+                exchange.bodyArrived(bytes.take());
+            } else {
+                claim = wanted;
+                wanted.arriving(this::interrupt);
+                expectAll();
+                run();
+            }
+        });
+    }
+
+    // The first window of an HTTP/2 stream is small.
+    private void expectAll() {
+        long length = request.getLength() < 0 ? maxBytes : request.getLength();
+        if (length > SMALL_BYTES && exchange.endPoint() instanceof StreamEndPoint stream) {
+            stream.expect(length);
+        }
+    }
+
+    // Jetty ends a demand only for input.
+    private void interrupt(Shortage cause) {
+        tooSlow = cause;
+        if (exchange.endPoint() instanceof AbstractEndPoint endPoint) {
+            ClientConnector.runWhereServed(request, endPoint.getFillInterest()::fillable);
+        }
+    }
+
     private void giveUp(Rejection rejection) {
+        discard();
+        exchange.reject(rejection);
+    }
+
+    private void giveUp(Shortage shortage) {
+        discard();
+        exchange.claim().close();
+        exchange.reject(shortage);
+    }
+
+    // Unread bytes would be taken for the next request.
+    private void discard() {
         bytes.close();
         exchange.response().getHeaders().put(HttpHeader.CONNECTION, "close");
-        exchange.reject(rejection);
     }
 
     private boolean take(ByteBuffer buffer) {
         // A chunked body may turn out to be small.
         long counted = received > SMALL_BYTES ? received : 0;
         received += buffer.remaining();
+        if (claim != null) {
+            claim.received(buffer.remaining());
+        }
         if (taken != null && received > SMALL_BYTES && !taken.grow(received - counted)) {
             return false;
         }

@@ -23,6 +23,8 @@ final class StreamEndPoint extends AbstractEndPoint
         implements RequestStream.Receiver, EndPoint.Wrapper, SlowClientCheck.Counting {
     private static final int PART_BYTES = 16 << 10;
 
+    private static final int WINDOW_BYTES_MAX = 16 << 20;
+
     // What may wait for the client without delaying the route, as in a socket's buffer.
     private static final int UNSENT_BYTES_MAX = 256 << 10;
 
@@ -42,6 +44,7 @@ final class StreamEndPoint extends AbstractEndPoint
     private long inputBytes;
     private long unsentBytes;
     private long coveredBytes;
+    private Runnable onStop = () -> {};
     private boolean rejected;
     private boolean closed;
 
@@ -53,13 +56,26 @@ final class StreamEndPoint extends AbstractEndPoint
         this.carrier = carrier;
         this.stream = stream;
         this.response = new ResponseDecoder(stream, this::sendBody, headOnly);
-        this.inputMemory = new Allowance(carrier.usage.v3BodyBytes);
+        this.inputMemory = new Allowance(carrier.usage.waitingBytes);
         this.outputMemory = new Allowance(carrier.usage.responseBytes);
         outputMemory.leaveSpare();
     }
 
     Http2Requests carrier() {
         return carrier;
+    }
+
+    /// Lets the client send this many bytes of its body at once.
+    void expect(long bytes) {
+        stream.expect((int) Math.min(bytes, WINDOW_BYTES_MAX));
+    }
+
+    /// Runs a task when the stream closes, which Jetty notices only while it reads or writes.
+    synchronized void onStop(Runnable task) {
+        onStop = task;
+        if (closed) {
+            carrier.run(task);
+        }
     }
 
     synchronized void begin(RequestStream.Head head) {
@@ -278,6 +294,7 @@ final class StreamEndPoint extends AbstractEndPoint
         input.clear();
         inputMemory.close();
         outputMemory.close();
+        carrier.run(onStop);
         continueWrite();
         continueRead();
     }

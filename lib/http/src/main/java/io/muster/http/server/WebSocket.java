@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Nesting;
+import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.Shortage;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -12,11 +14,14 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.AbstractEndPoint;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Request;
@@ -34,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class WebSocket implements AutoCloseable {
     private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int READ_BYTES = 1 << 10;
+    private static final int PROGRESS_BYTES = 16 << 10;
     private static final int CONTROL_BYTES_MAX = 125;
 
     private static final int FINAL = 0x80;
@@ -49,12 +55,12 @@ public final class WebSocket implements AutoCloseable {
     private final Exchange exchange;
     private final EndPoint endPoint;
     private final int maxBytes;
-    private final Allowance memory;
     private final Object sending = new Object();
+    private volatile RequestMemory.Claim claim;
+    private volatile @Nullable Shortage tooSlow;
 
     // For the thread that reads.
     private final ByteBuffer input = BufferUtil.allocate(READ_BYTES);
-    private long heldBytes;
     private long deadline;
 
     /// A message beyond a limit. Nothing more can be read.
@@ -86,7 +92,7 @@ public final class WebSocket implements AutoCloseable {
         this.endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
         this.maxBytes = maxBytes;
-        this.memory = new Allowance(exchange.usage().v3BodyBytes);
+        this.claim = exchange.usage().v3Requests.claim();
         exchange.request().addIdleTimeoutListener(_ -> false);
     }
 
@@ -114,9 +120,16 @@ public final class WebSocket implements AutoCloseable {
     ///
     /// @throws IOException also when the client has closed the WebSocket
     public byte[] read() throws IOException {
-        memory.shrink(heldBytes);
-        heldBytes = 0;
-        return readMessage();
+        claim.close();
+        claim = exchange.usage().v3Requests.claim();
+        try {
+            ByteArrayOutputStream message = new ByteArrayOutputStream();
+            readMessage(message);
+            return checked(message.toByteArray());
+        } catch (IOException e) {
+            claim.close();
+            throw e;
+        }
     }
 
     /// Answers pings until the client closes the WebSocket, or exceeds a limit. The last message that was read
@@ -124,20 +137,19 @@ public final class WebSocket implements AutoCloseable {
     public void discardInput() {
         try {
             while (true) {
-                long before = heldBytes;
-                var _ = readMessage();
-                memory.shrink(heldBytes - before);
-                heldBytes = before;
+                readMessage(null);
             }
         } catch (IOException _) {
             // That is the end.
         }
     }
 
-    private byte[] readMessage() throws IOException {
-        ByteArrayOutputStream message = null;
+    /// @param message null to discard it
+    private void readMessage(@Nullable ByteArrayOutputStream message) throws IOException {
+        boolean begun = false;
+        long size = 0;
         while (true) {
-            if (message == null) {
+            if (!begun) {
                 awaitFrame();
             }
             int first = next();
@@ -146,21 +158,22 @@ public final class WebSocket implements AutoCloseable {
             long length = length();
             if (opcode >= CLOSE && opcode <= PONG && last && length <= CONTROL_BYTES_MAX) {
                 ByteArrayOutputStream payload = new ByteArrayOutputStream();
-                unmask(length, payload, false);
+                unmask(length, payload, 0);
                 control(opcode, payload.toByteArray());
                 continue;
             }
-            if (message == null ? opcode != TEXT && opcode != BINARY : opcode != CONTINUATION) {
+            if (begun ? opcode != CONTINUATION : opcode != TEXT && opcode != BINARY) {
                 throw new Rejected(Rejection.BROKEN, "unexpected WebSocket frame " + first);
             }
-            message = message == null ? new ByteArrayOutputStream() : message;
-            if (length > maxBytes - message.size()) {
+            begun = true;
+            if (length > maxBytes - size) {
                 exchange.usage().bodyWasTooLarge();
                 throw new Rejected(Rejection.TOO_LARGE, "the message is larger than " + maxBytes + " bytes");
             }
-            unmask(length, message, true);
+            size += length;
+            unmask(length, message, last ? size : maxBytes);
             if (last) {
-                return checked(message.toByteArray());
+                return;
             }
         }
     }
@@ -197,7 +210,7 @@ public final class WebSocket implements AutoCloseable {
             // The client has left.
         }
         endPoint.close();
-        memory.close();
+        claim.close();
         exchange.callback().failed(new EofException("the WebSocket is closed"));
     }
 
@@ -226,13 +239,30 @@ public final class WebSocket implements AutoCloseable {
         return length;
     }
 
-    private void unmask(long length, ByteArrayOutputStream to, boolean counted) throws IOException {
+    /// @param wholeBytes the most that the whole message can have
+    private void unmask(long length, @Nullable ByteArrayOutputStream to, long wholeBytes) throws IOException {
         int[] mask = {next(), next(), next(), next()};
         for (long i = 0; i < length; i++) {
-            if (counted && i % READ_BYTES == 0) {
-                hold(Math.min(length - i, READ_BYTES));
+            int plain = next() ^ mask[(int) (i % mask.length)];
+            if (to == null) {
+                continue;
             }
-            to.write(next() ^ mask[(int) (i % mask.length)]);
+            to.write(plain);
+            // Not earlier, so that a client gets no memory by only declaring a length.
+            if (to.size() == Allowance.FREE_BYTES) {
+                await(claim.resizeForAtMost(wholeBytes));
+                claim.arriving(this::interrupt);
+                startDeadline();
+            } else if (to.size() % PROGRESS_BYTES == 0) {
+                claim.received(PROGRESS_BYTES);
+            }
+        }
+    }
+
+    private void interrupt(Shortage cause) {
+        tooSlow = cause;
+        if (endPoint instanceof AbstractEndPoint socket) {
+            socket.getFillInterest().fillable();
         }
     }
 
@@ -241,20 +271,28 @@ public final class WebSocket implements AutoCloseable {
         if (json.isTooDeep()) {
             throw new Rejected(Rejection.DEEP_JSON, Nesting.DEEP_JSON);
         }
-        hold(json.parsedBytes());
+        await(claim.resize(message.length + json.parsedBytes()));
+        tooSlow = null;
         return message;
     }
 
-    private void hold(long bytes) throws Rejected {
-        if (!memory.grow(bytes)) {
-            throw new Rejected(Rejection.NO_ROOM, memory.refusal());
+    private static void await(CompletableFuture<Optional<Shortage>> turn) throws Rejected {
+        reject(turn.join().orElse(null));
+    }
+
+    private static void reject(@Nullable Shortage shortage) throws Rejected {
+        if (shortage != null) {
+            throw new Rejected(Rejection.of(shortage), shortage.text());
         }
-        heldBytes += bytes;
     }
 
     // A client may be silent between messages. Within one, it has as long as for the head of a request.
     private void awaitFrame() throws IOException {
         fill(false);
+        startDeadline();
+    }
+
+    private void startDeadline() {
         deadline = System.nanoTime() + 2 * exchange.usage().patience().toNanos();
     }
 
@@ -265,6 +303,7 @@ public final class WebSocket implements AutoCloseable {
 
     private void fill(boolean timed) throws IOException {
         while (!input.hasRemaining()) {
+            reject(tooSlow);
             int filled = endPoint.fill(input.clear().limit(0));
             if (filled < 0) {
                 throw new EOFException("the client has disconnected");

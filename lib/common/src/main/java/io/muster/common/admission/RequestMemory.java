@@ -1,0 +1,324 @@
+package io.muster.common.admission;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The memory of requests, which wait for it before their transport reads them. Thread-safe.
+///
+/// A request gets its whole declared size at once, so partial requests cannot block each other. Small and large
+/// requests have separate queues, and each kind leaves a part of the budget to the other. When a queue stands still,
+/// clients that hold memory and hardly send lose it.
+public final class RequestMemory {
+    static final Duration TICK = Duration.ofMillis(250);
+
+    /// A client is slow if it takes this long for [#PROGRESS_BYTES]. Ticks do not count a pause of this process.
+    static final int SLOW_TICKS = 8;
+
+    static final int PROGRESS_BYTES = 256 << 10;
+    static final int SMALL_BYTES = 128 << 10;
+
+    private static final CompletableFuture<Optional<Shortage>> GRANTED =
+            CompletableFuture.completedFuture(Optional.empty());
+
+    private final Budget budget;
+    private final long patienceTicks;
+    private final Executor afterTick;
+
+    // Guarded by this, like the fields of lanes and claims.
+    private final Lane small = new Lane();
+    private final Lane large = new Lane();
+    private final Lane growing = new Lane();
+    private @Nullable Claim overdrawn;
+    private long ticks;
+    private long newestFirstUntil;
+    private boolean ticking;
+
+    private static final class Lane {
+        final SequencedSet<Claim> waiting = new LinkedHashSet<>();
+        final SequencedSet<Claim> arriving = new LinkedHashSet<>();
+        long held;
+        long movedTick;
+    }
+
+    /// @param patience how long a queue may stand still before its requests are rejected; zero to reject at once
+    public RequestMemory(Budget budget, Duration patience) {
+        this(
+                budget,
+                patience,
+                CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
+    }
+
+    RequestMemory(Budget budget, Duration patience, Executor afterTick) {
+        this.budget = budget;
+        // Slow clients must lose their memory before those that wait for it are rejected.
+        this.patienceTicks = patience.isZero() ? 0 : Math.max(patience.dividedBy(TICK), 4L * SLOW_TICKS);
+        this.afterTick = afterTick;
+    }
+
+    /// The memory of one request.
+    public final class Claim implements AutoCloseable {
+        // Small requests never take the lock.
+        private volatile boolean counted;
+        private volatile boolean closed;
+
+        private Lane lane = small;
+        private long held;
+        private long wanted;
+        private long waitTick;
+        private CompletableFuture<Optional<Shortage>> turn = GRANTED;
+        private Consumer<Shortage> onSlow = _ -> {};
+        private long progressBytes;
+        private long progressTick;
+
+        /// Changes to this size, and completes on any thread once it has. One change at a time.
+        public CompletableFuture<Optional<Shortage>> resize(long bytes) {
+            if (!counted && bytes <= Allowance.FREE_BYTES) {
+                return GRANTED;
+            }
+            if (bytes > budget.most()) {
+                budget.countRefusal();
+                return CompletableFuture.completedFuture(Optional.of(new Shortage(budget.excess(bytes), false)));
+            }
+            counted = true;
+            CompletableFuture<Optional<Shortage>> result = new CompletableFuture<>();
+            change(after -> {
+                turn = result;
+                wanted = bytes;
+                lane.arriving.remove(this);
+                if (closed) {
+                    answer(Optional.of(exhausted()), after);
+                } else if (bytes <= held) {
+                    budget.leave(held - bytes);
+                    granted(after);
+                } else if (waits()) {
+                    enqueue();
+                } else if (budget.enter(bytes - held)) {
+                    granted(after);
+                } else {
+                    answer(Optional.of(exhausted()), after);
+                }
+            });
+            return result;
+        }
+
+        /// Like [#resize], for a request whose size is not known yet.
+        public CompletableFuture<Optional<Shortage>> resizeForAtMost(long bytes) {
+            return resize(Math.min(bytes, budget.most()));
+        }
+
+        /// Reports that the request depends on its client from now until the next [#resize].
+        ///
+        /// @param slow must end the request. Called on any thread, and again until it has.
+        public void arriving(Consumer<Shortage> slow) {
+            synchronized (RequestMemory.this) {
+                if (!closed) {
+                    onSlow = slow;
+                    progressTick = ticks;
+                    lane.arriving.add(this);
+                }
+            }
+        }
+
+        /// Reports further bytes of an arriving request.
+        public void received(long bytes) {
+            synchronized (RequestMemory.this) {
+                progressBytes += bytes;
+                if (progressBytes >= PROGRESS_BYTES) {
+                    progressBytes = 0;
+                    progressTick = ticks;
+                }
+            }
+        }
+
+        /// Ends a pending [#resize] with a shortage. What the request has already stays.
+        public void stopWaiting() {
+            change(this::dequeue);
+        }
+
+        /// Releases the memory, and ends a pending [#resize] with a shortage.
+        @Override
+        public void close() {
+            closed = true;
+            if (counted) {
+                change(after -> {
+                    dequeue(after);
+                    lane.arriving.remove(this);
+                    lane.held -= held;
+                    budget.leave(held);
+                    held = 0;
+                    overdrawn = equals(overdrawn) ? null : overdrawn;
+                });
+            }
+        }
+
+        private void enqueue() {
+            if (held == 0) {
+                lane = wanted <= SMALL_BYTES ? small : large;
+            }
+            Lane queue = held == 0 ? lane : growing;
+            if (queue.waiting.isEmpty()) {
+                queue.movedTick = ticks;
+            }
+            waitTick = ticks;
+            queue.waiting.add(this);
+        }
+
+        private void dequeue(List<Runnable> after) {
+            if (lane.waiting.remove(this) || growing.waiting.remove(this)) {
+                answer(Optional.of(exhausted()), after);
+            }
+        }
+
+        private void granted(List<Runnable> after) {
+            lane.held += wanted - held;
+            held = wanted;
+            answer(Optional.empty(), after);
+        }
+
+        private void answer(Optional<Shortage> outcome, List<Runnable> after) {
+            CompletableFuture<Optional<Shortage>> pending = turn;
+            turn = GRANTED;
+            after.add(() -> pending.complete(outcome));
+        }
+    }
+
+    /// An empty claim.
+    public Claim claim() {
+        return new Claim();
+    }
+
+    /// Whether requests wait. Otherwise they are rejected at once.
+    public boolean waits() {
+        return patienceTicks > 0;
+    }
+
+    /// The number of requests that wait.
+    public synchronized int waiting() {
+        return small.waiting.size() + large.waiting.size() + growing.waiting.size();
+    }
+
+    /// Makes a change under the lock and grants what fits. The tasks that these leave run without the lock.
+    private void change(Consumer<List<Runnable>> change) {
+        List<Runnable> after = new ArrayList<>(2);
+        synchronized (this) {
+            change.accept(after);
+            grant(growing, after);
+            grant(large, after);
+            grant(small, after);
+            if (!ticking && waiting() > 0) {
+                ticking = true;
+                after.add(() -> afterTick.execute(() -> change(this::tick)));
+            }
+        }
+        after.forEach(Runnable::run);
+    }
+
+    private void grant(Lane queue, List<Runnable> after) {
+        while (!queue.waiting.isEmpty()) {
+            Claim claim = next(queue);
+            if (!(claim.held > 0 ? grow(claim) : admit(claim))) {
+                return;
+            }
+            queue.waiting.remove(claim);
+            queue.movedTick = ticks;
+            claim.granted(after);
+        }
+    }
+
+    // After slow clients were found, more of them may be in the queue, and each would stop it again.
+    private Claim next(Lane queue) {
+        return ticks < newestFirstUntil ? queue.waiting.getLast() : queue.waiting.getFirst();
+    }
+
+    private boolean admit(Claim claim) {
+        if (claim.lane.held > 0 && claim.lane.held + claim.wanted > part(claim.lane)) {
+            return false;
+        }
+        if (small.held + large.held == 0) {
+            // Whatever else draws on the same pool, one request proceeds.
+            budget.force(claim.wanted);
+            return true;
+        }
+        return !starvesLarge(claim) && budget.tryEnter(claim.wanted);
+    }
+
+    private boolean starvesLarge(Claim claim) {
+        return claim.wanted <= SMALL_BYTES
+                && large.held == 0
+                && !large.waiting.isEmpty()
+                && small.held + claim.wanted + next(large).wanted > budget.most();
+    }
+
+    // All holders may need more for their parsed form, so one at a time may exceed the budget.
+    private boolean grow(Claim claim) {
+        if (budget.tryEnter(claim.wanted - claim.held)) {
+            return true;
+        }
+        if (overdrawn != null) {
+            return false;
+        }
+        overdrawn = claim;
+        budget.force(claim.wanted - claim.held);
+        return true;
+    }
+
+    private long part(Lane lane) {
+        if (lane.equals(large)) {
+            return budget.most() / 4 * 3;
+        }
+        return large.waiting.isEmpty() ? budget.most() : budget.most() / 4;
+    }
+
+    private void tick(List<Runnable> after) {
+        ticking = false;
+        ticks++;
+        boolean stuck = false;
+        for (Lane queue : List.of(growing, large, small)) {
+            long standing = queue.waiting.isEmpty() ? 0 : ticks - queue.movedTick;
+            stuck |= standing >= SLOW_TICKS;
+            while (standing >= patienceTicks
+                    && !queue.waiting.isEmpty()
+                    && ticks - queue.waiting.getFirst().waitTick >= patienceTicks) {
+                budget.countRefusal();
+                queue.waiting.getFirst().dequeue(after);
+            }
+        }
+        if (stuck) {
+            endSlow(large, after);
+            endSlow(small, after);
+        }
+    }
+
+    // The oldest keep half of their lane's part, so that clients on a slow link make progress too.
+    private void endSlow(Lane lane, List<Runnable> after) {
+        long wanted = large.waiting.isEmpty() ? 0 : next(large).wanted;
+        long keep = Math.min(part(lane) / 2, part(large) - wanted);
+        for (Claim claim : lane.arriving) {
+            if (ticks - claim.progressTick < SLOW_TICKS) {
+                continue;
+            }
+            if (claim.held <= keep) {
+                keep -= claim.held;
+                continue;
+            }
+            newestFirstUntil = ticks + SLOW_TICKS;
+            budget.countRefusal();
+            Consumer<Shortage> slow = claim.onSlow;
+            after.add(() -> slow.accept(new Shortage(
+                    "the request arrived too slowly while others waited for its memory: " + budget.refusal(), true)));
+        }
+    }
+
+    private Shortage exhausted() {
+        return new Shortage(budget.refusal(), true);
+    }
+}
