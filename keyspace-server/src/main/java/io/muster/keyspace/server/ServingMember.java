@@ -85,7 +85,7 @@ record ServingMember(
                     origin,
                     config.clients(),
                     launch.mode(),
-                    new V3Port.Source(config.v3(), v3::dispatcher, () -> expectsV3(member, launch.mode())),
+                    new V3Port.Source(config.v3(), v3::dispatcher, () -> expectsV3(member, launch.mode()), v3.memory()),
                     () -> config.v3().enabled() && policy.refusal().get().isEmpty(),
                     OffsetClock.ofProcess(),
                     meters);

@@ -176,6 +176,7 @@ class MetricsTest {
                 muster_limit gauge
                 muster_limit_refused_total counter
                 muster_limit_used gauge
+                muster_limit_waiting gauge
                 muster_memory_live_bytes gauge
                 muster_memory_max_bytes gauge
                 muster_writes_refused gauge

@@ -76,7 +76,7 @@ public final class ClientApi implements AutoCloseable {
         this.origin = origin;
         this.clock = clock;
         this.leadership = new LeaderUptime(clock.instant());
-        this.usage = PortUsage.ofPort(settings.limits(), StoreDescriptors.reserved(), meters);
+        this.usage = PortUsage.ofPort(settings.limits(), StoreDescriptors.reserved(), v3.memory(), meters);
         this.syntax = () -> emulation.get().v2Syntax();
         this.v2 = new V2Switch(member, emulation);
         this.emulation = emulation;

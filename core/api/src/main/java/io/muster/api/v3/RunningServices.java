@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Policy;
+import io.muster.common.admission.MemoryPool;
 import io.muster.host.loop.EventLoop;
 import io.muster.host.loop.Scheduler;
 import io.muster.member.MemberView;
@@ -40,7 +41,12 @@ final class RunningServices {
     private final MemberServices services;
 
     RunningServices(
-            MemberView member, V3Settings settings, V3Policy policy, Scheduler scheduler, MeterRegistry meters) {
+            MemberView member,
+            V3Settings settings,
+            V3Policy policy,
+            Scheduler scheduler,
+            MemoryPool memory,
+            MeterRegistry meters) {
         // After the shutdown, a late read runs in its caller, so that its client gets a response.
         readers = new ThreadPoolExecutor(
                 0,
@@ -51,7 +57,8 @@ final class RunningServices {
                 Thread.ofPlatform().name("v3 reader ", 1).daemon().factory(),
                 (task, _) -> task.run());
         ReadLanes lanes = new ReadLanes(LANES, PAUSED_READS, readers);
-        services = new MemberServices(new V3Context(member, member.v3(), settings, scheduler, lanes, meters), policy);
+        services = new MemberServices(
+                new V3Context(member, member.v3(), settings, scheduler, lanes, memory, meters), policy);
         ticks = scheduler.newLoop("v3 timers", fault -> LOG.error("the v3 timers have stopped", fault));
         ticks.repeat(this::tick, TICK);
         ticks.start();

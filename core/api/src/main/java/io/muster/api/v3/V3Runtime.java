@@ -3,6 +3,7 @@ package io.muster.api.v3;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.call.V3Policy;
+import io.muster.common.admission.MemoryPool;
 import io.muster.host.loop.Scheduler;
 import io.muster.member.MemberView;
 import io.muster.member.v3.V3Settings;
@@ -16,6 +17,7 @@ public final class V3Runtime implements AutoCloseable {
     private final V3Policy policy;
     private final Scheduler scheduler;
     private final MeterRegistry meters;
+    private final MemoryPool memory = MemoryPool.ofProcess();
 
     // Guarded by this.
     private @Nullable RunningServices running;
@@ -36,10 +38,15 @@ public final class V3Runtime implements AutoCloseable {
                 .thenRun(() -> Thread.ofPlatform().name("v3 starter").daemon().start(this::startUnlessClosed));
     }
 
+    /// The memory of the member's clients, which the services share with the client port.
+    public MemoryPool memory() {
+        return memory;
+    }
+
     /// The first call loads many classes, so it must not be made on a thread that serves other clients.
     public synchronized V3Dispatcher dispatcher() {
         if (running == null) {
-            running = new RunningServices(member, settings, policy, scheduler, meters);
+            running = new RunningServices(member, settings, policy, scheduler, memory, meters);
             if (closed) {
                 running.close();
             }

@@ -17,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,12 +32,14 @@ import org.slf4j.LoggerFactory;
 /// Raft sends its requests again.
 final class OutboundLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
-    private static final long WAITING_BYTES_MAX = HeapShare.PEER_FRAMES.bytes();
+    private static final long WAITING_BYTES_MAX = 64 << 20;
+    private static final long WAITING_BYTES_OF_ALL = HeapShare.PEER_FRAMES.bytes();
     private static final long FIRST_PAUSE_MILLIS = 20;
     private static final long LONGEST_PAUSE_MILLIS = 500;
     private static final long LOOK_MILLIS = 500;
 
     private final long peer;
+    private final IntSupplier links;
     private final LinkDialer dialler;
     private final LinkProbe probe;
     private final Supplier<List<String>> peerUrls;
@@ -57,12 +60,14 @@ final class OutboundLink implements AutoCloseable {
     private volatile boolean closed;
     private final Set<String> faults = new HashSet<>();
 
+    /// @param links the number of links that share the memory for waiting frames
     /// @param peerUrls the addresses to connect to, requested for each attempt
     /// @param patience how long an expected acknowledgement may take before the link connects again
     /// @param onVersion called when a connection is up and its [#version] is known
     /// @param returned gives the receiver of the frames on a new connection's return path
     OutboundLink(
             long peer,
+            IntSupplier links,
             LinkDialer dialler,
             LinkProbe probe,
             Supplier<List<String>> peerUrls,
@@ -75,6 +80,7 @@ final class OutboundLink implements AutoCloseable {
         this.onVersion = onVersion;
         this.greeting = greeting;
         this.peer = peer;
+        this.links = links;
         this.dialler = dialler;
         this.probe = probe;
         this.peerUrls = peerUrls;
@@ -105,7 +111,8 @@ final class OutboundLink implements AutoCloseable {
         lock.lock();
         try {
             LinkChannel to = wire;
-            if (to == null || waitingBytes > WAITING_BYTES_MAX) {
+            long most = Math.min(WAITING_BYTES_MAX, WAITING_BYTES_OF_ALL / Math.max(1, links.getAsInt()));
+            if (to == null || waitingBytes > most) {
                 return false;
             }
             greet(to);

@@ -255,6 +255,7 @@ public final class SocketLinks implements PeerLinks {
                     settings.port().calling());
             return new OutboundLink(
                     id,
+                    links::size,
                     dialler,
                     new LinkProbe(id, this, traffic),
                     () -> peerUrls(id),

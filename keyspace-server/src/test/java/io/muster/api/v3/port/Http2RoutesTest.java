@@ -124,6 +124,28 @@ class Http2RoutesTest {
     }
 
     @Test
+    void gatewayRequestsWaitForMemoryAndLeaveTheQueueAtAReset() throws Exception {
+        try (ScriptedPort port = new ScriptedPort(tls, "--max-body-bytes=1000000")) {
+            HttpRequest put = request(port.uri("/v3/kv/range"))
+                    .POST(BodyPublishers.ofString("{\"key\":\"" + "A".repeat(600_000) + "\"}"))
+                    .build();
+            var first = client.sendAsync(put, BodyHandlers.ofString());
+            Call held = port.nextCall();
+            var second = client.sendAsync(put, BodyHandlers.ofString());
+            var reset = client.sendAsync(put, BodyHandlers.ofString());
+            port.awaitWaiting(2);
+            reset.cancel(true);
+            port.awaitWaiting(1);
+
+            held.respond(RangeResponse.getDefaultInstance());
+            port.nextCall().respond(RangeResponse.getDefaultInstance());
+            assertEquals("{}{}", first.get().body() + second.get().body());
+            assertEquals(HttpClient.Version.HTTP_2, second.get().version());
+            port.awaitEmptyBudgets();
+        }
+    }
+
+    @Test
     void concurrentRequestsCountAsConnectionsAndAResetEndsAWatch() throws Exception {
         try (ScriptedPort port = new ScriptedPort(tls, "--max-connections=2")) {
             HttpRequest watch =

@@ -113,6 +113,11 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
         }
     }
 
+    /// Waits until this many requests wait for memory.
+    public void awaitWaiting(int requests) {
+        awaitMetric("muster_limit_waiting{limit=\"v3-body-bytes\"} " + requests + ".0");
+    }
+
     public void awaitEmptyBudgets() {
         for (String limit : List.of(
                 "grpc-call-bytes", "v3-body-bytes", "waiting-input-bytes", "response-bytes", "large-response-bytes")) {

@@ -1,6 +1,7 @@
 package io.muster.common.admission;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// A limit on something that requests share, such as watches or bytes of memory. A request beyond it is rejected at
 /// once; [RequestMemory] lets requests wait instead. Thread-safe.
@@ -8,11 +9,19 @@ public class Budget {
 
     private final String limit;
     private final long most;
+    private final MemoryPool.@Nullable Draw draw;
     private final AtomicLong used = new AtomicLong();
     private final AtomicLong refused = new AtomicLong();
+    private volatile boolean poolWasFull;
 
     /// @param limit how a rejection names the limit, such as `--max-watches=100`
     public Budget(String limit, long most) {
+        this(limit, most, null);
+    }
+
+    /// @param draw where its units count too; null for nowhere
+    public Budget(String limit, long most, MemoryPool.@Nullable Draw draw) {
+        this.draw = draw;
         this.limit = limit;
         this.most = most;
     }
@@ -44,6 +53,9 @@ public class Budget {
     /// Takes units even beyond the limit, for what exists already.
     public final void force(long units) {
         used.addAndGet(units);
+        if (draw != null) {
+            draw.from().force(units * draw.unitBytes());
+        }
     }
 
     public final void leave() {
@@ -51,7 +63,7 @@ public class Budget {
     }
 
     public final void leave(long units) {
-        used.addAndGet(-units);
+        force(-units);
     }
 
     /// An empty share of this budget, for a request that learns its size as it goes.
@@ -79,6 +91,9 @@ public class Budget {
 
     /// The message of a rejection.
     public final String refusal() {
+        if (poolWasFull && draw != null) {
+            return draw.from().refusal();
+        }
         return "this server has reached " + limit + "; try again later or use another server";
     }
 
@@ -93,9 +108,13 @@ public class Budget {
     }
 
     private boolean take(long units, long spare) {
-        if (used.addAndGet(units) <= most - spare) {
+        boolean fits = used.addAndGet(units) <= most - spare;
+        if (fits
+                && (draw == null
+                        || draw.from().take(units * draw.unitBytes(), spare * draw.unitBytes() + draw.spare()))) {
             return true;
         }
+        poolWasFull = fits;
         used.addAndGet(-units);
         return false;
     }

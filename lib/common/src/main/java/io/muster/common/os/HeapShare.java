@@ -2,76 +2,82 @@ package io.muster.common.os;
 
 /// The table of all limits that follow the size of the heap.
 ///
-/// Each share is a fraction of the maximum heap, with optional bounds in bytes. Nothing is reserved: the shares limit
-/// separate uses, and together they exceed the heap.
+/// Each share is a fraction of the maximum heap, with optional bounds in bytes. The top-level shares of a running
+/// member add up to less than the heap. Nothing is reserved: the v2 keyspace may use what they do not.
 public enum HeapShare {
-    // Ports
+    // The top-level shares of a member
 
-    /// One request body: no less than etcd 3 accepts.
-    REQUEST_BODY(32, 3 << 19, 16 << 20),
-    /// All request bodies of one budget. Each body is in memory up to five times while it is parsed.
-    REQUEST_BODIES(16),
-    /// Request headers above the free size.
-    LARGE_HEADERS(32),
+    /// The pool that the shares of the next group draw on.
+    CLIENTS(29, 64),
     /// The larger free header size of a port's first connections.
-    FIRST_HEADERS(32),
-    /// Unsent responses, events and pages.
-    RESPONSES(8),
-
-    // The v3 API
-
-    GRPC_CONNECTIONS(4),
-    V3_CALLS(5),
-    /// What clients have sent ahead while their requests wait for memory.
-    WAITING_INPUT(4),
-    /// The loaded parts of responses that are read while they are sent.
-    V3_RESPONSE_PARTS(8),
+    FIRST_HEADERS(1, 32),
     /// The order of large ranges that are not in key order.
-    V3_SORTS(16),
-    V3_WATCHES(4),
-    /// The watch responses that wait for their clients.
-    V3_WATCH_RESPONSES(32, 0, 64 << 20),
-    LEASE_TIMERS(8),
-    LEASE_KEEPALIVES(32),
+    V3_SORTS(1, 16),
+    /// The watch responses that wait for their clients. The revisions that wait for the watches take as much again.
+    V3_WATCH_RESPONSES(1, 32, 0, 64 << 20),
     /// The cache of recently used v3 keys.
-    RECENT_KEYS(32, 0, 64 << 20),
-
-    // Raft and storage
-
-    /// Writes that wait to be proposed.
-    QUEUED_WRITES(16, 0, 32 << 20),
-    /// Frames that wait to be sent to one peer.
-    PEER_FRAMES(16, 0, 64 << 20),
-    /// Unapplied batches. They are on the heap twice, and once more for each member that they are sent to.
-    UNAPPLIED_ENTRIES(16),
+    RECENT_KEYS(1, 32, 0, 64 << 20),
+    /// Small writes that wait to be proposed.
+    QUEUED_WRITES(1, 16, 0, 32 << 20),
+    /// Frames that wait to be sent, to all peers together.
+    PEER_FRAMES(3, 32, 0, 256 << 20),
+    /// Unapplied batches. They are on the heap twice.
+    UNAPPLIED_ENTRIES(1, 16),
     /// Applied entries that stay in memory for followers.
-    APPLIED_ENTRIES(8, 8 << 20, Long.MAX_VALUE),
+    APPLIED_ENTRIES(1, 16, 4 << 20, Long.MAX_VALUE),
+
+    // Within CLIENTS: what each use may take while the others are small
+
+    /// All that stays as long as clients like: connections, calls, watches and leases.
+    LASTING(3, 8),
+    /// One request body: no less than etcd 3 accepts.
+    REQUEST_BODY(1, 32, 3 << 19, 16 << 20),
+    /// All request bodies of one budget. They count against the pool with their copies.
+    REQUEST_BODIES(1, 16),
+    /// What clients have sent ahead while their requests wait for memory.
+    WAITING_INPUT(1, 4),
+    /// Request headers above the free size.
+    LARGE_HEADERS(1, 32),
+    /// Unsent responses, events and pages.
+    RESPONSES(1, 8),
+    /// The loaded parts of responses that are read while they are sent.
+    V3_RESPONSE_PARTS(1, 8),
+    GRPC_CONNECTIONS(1, 4),
+    V3_CALLS(1, 5),
+    V3_WATCHES(1, 4),
+    LEASE_TIMERS(1, 8),
+    LEASE_KEEPALIVES(1, 32),
+
+    // At other times
+
     /// The largest snapshot that is loaded while the old keyspace is still in memory.
-    INCOMING_SNAPSHOT(4),
+    INCOMING_SNAPSHOT(1, 4),
     /// One WAL segment. A starting member reads one at a time into memory.
-    WAL_SEGMENT(16, 4 << 20, 64 << 20),
+    WAL_SEGMENT(1, 16, 4 << 20, 64 << 20),
     /// One read of a bbolt file. A value is copied several times while its page is held.
-    BBOLT_READ(8, 0, 1 << 30),
+    BBOLT_READ(1, 8, 0, 1 << 30),
 
     // The discovery service
 
     /// Connections, if each holds the largest header while it waits.
-    DISCOVERY_CONNECTIONS(1),
+    DISCOVERY_CONNECTIONS(1, 1),
     /// Open gRPC calls and their watches: more than one call for each connection.
-    DISCOVERY_CALLS(5),
+    DISCOVERY_CALLS(1, 5),
     /// Tokens and registrations. The log since the last snapshot takes as much again.
-    DISCOVERY_TOKENS(4);
+    DISCOVERY_TOKENS(1, 4);
 
-    private final int divisor;
+    private final int numerator;
+    private final int denominator;
     private final long minBytes;
     private final long maxBytes;
 
-    HeapShare(int divisor) {
-        this(divisor, 0, Long.MAX_VALUE);
+    HeapShare(int numerator, int denominator) {
+        this(numerator, denominator, 0, Long.MAX_VALUE);
     }
 
-    HeapShare(int divisor, long minBytes, long maxBytes) {
-        this.divisor = divisor;
+    HeapShare(int numerator, int denominator, long minBytes, long maxBytes) {
+        this.numerator = numerator;
+        this.denominator = denominator;
         this.minBytes = minBytes;
         this.maxBytes = maxBytes;
     }
@@ -88,6 +94,6 @@ public enum HeapShare {
 
     /// The size of this share in a heap of the given size.
     public long of(long heapBytes) {
-        return Math.clamp(heapBytes / divisor, minBytes, maxBytes);
+        return Math.clamp(heapBytes / denominator * numerator, minBytes, maxBytes);
     }
 }

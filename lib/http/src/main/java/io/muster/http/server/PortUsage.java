@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.common.admission.Body;
+import io.muster.common.admission.MemoryPool;
 import io.muster.common.admission.RequestMemory;
 import io.muster.common.os.HeapShare;
 import java.time.Duration;
@@ -31,6 +32,12 @@ public final class PortUsage {
 
     private static final int SIDE_HEADER_BYTES = 16 << 10;
 
+    // A v2 body is in memory up to five times while it is parsed, and so are headers.
+    private static final int PARSED_COPIES = 5;
+
+    // The bytes, their parsed form, and the decoded text of JSON or of a form.
+    private static final int BODY_COPIES = 3;
+
     final Limit connections;
     final Limit headBytes;
 
@@ -55,6 +62,10 @@ public final class PortUsage {
 
     /// The memory of responses and pages, from when they are built until their client has read them.
     public final Limit responseBytes;
+
+    /// What the budgets in bytes draw on.
+    public final MemoryPool memory;
+
     private final ClientLimits limits;
     private final int surplusMax;
     private final AtomicInteger surplus = new AtomicInteger();
@@ -65,38 +76,36 @@ public final class PortUsage {
 
     /// @param meters the registry for usage, limits and rejections
     public PortUsage(ClientLimits limits, MeterRegistry meters) {
-        this(limits, meters, null);
+        this(limits, MemoryPool.unlimited(), meters, null);
     }
 
-    private PortUsage(ClientLimits limits, MeterRegistry meters, @Nullable RecentConnections recent) {
+    private PortUsage(
+            ClientLimits limits, MemoryPool memory, MeterRegistry meters, @Nullable RecentConnections recent) {
+        this.memory = memory;
         this.recent = recent;
         this.limits = limits;
         this.surplusMax = FileDescriptors.ofProcess().surplusConnections(limits.connections());
         this.connections = new Limit("connections", limits.connections(), meters);
         this.watches = new Limit("watches", limits.watches(), meters);
         this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
-        this.bodyBytes = new Limit("body-bytes", limits.bodyBytes(), meters);
-        this.unauthorizedBodyBytes = new Limit(
-                "unauthorized-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
-        this.v3BodyBytes =
-                new Limit("v3-body-bytes", "--max-body-bytes=" + limits.bodyBytes(), limits.bodyBytes(), meters);
+        this.bodyBytes = bodies("body-bytes", limits, memory.work(PARSED_COPIES), meters);
+        this.unauthorizedBodyBytes = bodies("unauthorized-body-bytes", limits, memory.lasting(BODY_COPIES), meters);
+        this.v3BodyBytes = bodies("v3-body-bytes", limits, memory.work(BODY_COPIES), meters);
         this.v3Requests = new RequestMemory(v3BodyBytes, limits.patience());
         Gauge.builder("muster_limit_waiting", v3Requests, RequestMemory::waiting)
                 .description("How many requests wait, by limit.")
                 .tag("limit", "v3-body-bytes")
                 .register(meters);
-        long forWaiting = HeapShare.WAITING_INPUT.bytes();
-        this.waitingBytes = new Limit(
-                "waiting-input-bytes",
-                "its limit of " + forWaiting + " bytes for waiting requests",
-                forWaiting,
-                meters);
-        long forResponses = HeapShare.RESPONSES.bytes();
-        this.responseBytes = new Limit(
-                "response-bytes", "its limit of " + forResponses + " bytes for responses", forResponses, meters);
+        this.waitingBytes =
+                share("waiting-input-bytes", "waiting requests", HeapShare.WAITING_INPUT, memory.lasting(1), meters);
+        this.responseBytes = share("response-bytes", "responses", HeapShare.RESPONSES, memory.responses(), meters);
         long forHeads = Math.max(HeapShare.LARGE_HEADERS.bytes(), 2L * limits.headerBytes());
         this.headBytes = new Limit(
-                "total-header-bytes", "its limit of " + forHeads + " bytes for large headers", forHeads, meters);
+                "total-header-bytes",
+                "its limit of " + forHeads + " bytes for large headers",
+                forHeads,
+                forHeads > HeapShare.LARGE_HEADERS.bytes() ? null : memory.lasting(PARSED_COPIES),
+                meters);
         this.largeHeads = Limit.refusals("header-bytes", meters);
         this.largeBodies = Limit.refusals("request-bytes", meters);
         this.slowClients = Limit.refusals("client-timeout", meters);
@@ -107,13 +116,24 @@ public final class PortUsage {
     ///
     /// @param meters the registry for usage, limits and rejections
     public static PortUsage ofPort(ClientLimits limits, MeterRegistry meters) {
-        return ofPort(limits, 0, meters);
+        long most = FileDescriptors.ofProcess().clientConnections(0);
+        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), meters);
     }
 
     /// The usage of a member's client port, which leaves `storeDescriptors` to the v3 store.
-    public static PortUsage ofPort(ClientLimits limits, int storeDescriptors, MeterRegistry meters) {
+    public static PortUsage ofPort(ClientLimits limits, int storeDescriptors, MemoryPool memory, MeterRegistry meters) {
         long most = FileDescriptors.ofProcess().clientConnections(storeDescriptors);
-        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), meters);
+        Limit.report("client-memory-bytes", memory.all(), meters);
+        return new PortUsage(limits.withConnections(openable(limits.connections(), most)), memory, meters, null);
+    }
+
+    /// A limit of a share of the heap.
+    ///
+    /// @param label of its metrics
+    /// @param use what a rejection says that it is for
+    public static Limit share(String label, String use, HeapShare share, MemoryPool.Draw draw, MeterRegistry meters) {
+        long bytes = share.bytes();
+        return new Limit(label, "its limit of " + bytes + " bytes for " + use, bytes, draw, meters);
     }
 
     /// The usage of a proxy's client port.
@@ -127,6 +147,7 @@ public final class PortUsage {
         int connections = FileDescriptors.ofProcess().sideConnections();
         return new PortUsage(
                 new ClientLimits(connections, 0, 0, 2L * Body.DEFAULT_BYTES, SIDE_HEADER_BYTES, clientTimeout),
+                MemoryPool.unlimited(),
                 new CompositeMeterRegistry(),
                 new RecentConnections(connections));
     }
@@ -202,6 +223,13 @@ public final class PortUsage {
         if (status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 || status == HttpStatus.URI_TOO_LONG_414) {
             largeHeads.increment();
         }
+    }
+
+    // The pool would undo a flag that raises the limit.
+    private static Limit bodies(String label, ClientLimits limits, MemoryPool.Draw draw, MeterRegistry meters) {
+        long most = limits.bodyBytes();
+        boolean raised = most > ClientLimits.bodyBytesOfHeap();
+        return new Limit(label, "--max-body-bytes=" + most, most, raised ? null : draw, meters);
     }
 
     private static int openable(int connections, long most) {

@@ -2,6 +2,7 @@ package io.muster.api.v3.call;
 
 import com.google.protobuf.Message;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.muster.common.admission.MemoryPool;
 import io.muster.consensus.MemberRole;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
@@ -32,7 +33,13 @@ import org.slf4j.LoggerFactory;
 /// @param scheduler the only source of time and randomness, so that services can be simulated
 /// @param readers runs tasks that may wait for the disk
 public record V3Context(
-        MemberView member, V3Log log, V3Settings settings, Scheduler scheduler, Readers readers, MeterRegistry meters)
+        MemberView member,
+        V3Log log,
+        V3Settings settings,
+        Scheduler scheduler,
+        Readers readers,
+        MemoryPool memory,
+        MeterRegistry meters)
         implements PartReader {
     private static final Logger LOG = LoggerFactory.getLogger(V3Context.class);
 
@@ -47,6 +54,17 @@ public record V3Context(
     /// The error of a read whose store was closed under it.
     public static final V3Error STORE_CLOSED =
             new V3Error(V3Error.Code.UNAVAILABLE, "the member is stopping or installing a snapshot; try again");
+
+    /// With a memory pool of its own.
+    public V3Context(
+            MemberView member,
+            V3Log log,
+            V3Settings settings,
+            Scheduler scheduler,
+            Readers readers,
+            MeterRegistry meters) {
+        this(member, log, settings, scheduler, readers, MemoryPool.ofProcess(), meters);
+    }
 
     /// Logs a fault of this program, and returns the error for the client.
     public static V3Error report(String what, Throwable fault) {

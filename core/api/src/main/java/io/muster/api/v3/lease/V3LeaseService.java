@@ -35,15 +35,17 @@ public final class V3LeaseService implements V3Service {
     private static final String NAME = "etcdserverpb.Lease/";
     private static final long MAX_TTL = 9_000_000_000L;
 
-    // A timer takes about 200 bytes.
-    private static final long MAX_LEASES = HeapShare.LEASE_TIMERS.bytes() / 200;
+    private static final int TIMER_BYTES = 200;
+    private static final long MAX_LEASES = HeapShare.LEASE_TIMERS.bytes() / TIMER_BYTES;
 
-    // A keepalive in flight takes about 1 KiB.
-    private static final long MAX_KEEPALIVES = HeapShare.LEASE_KEEPALIVES.bytes() / 1024;
+    // Of a keepalive in flight.
+    private static final int KEEPALIVE_BYTES = 1024;
+    private static final long MAX_KEEPALIVES = HeapShare.LEASE_KEEPALIVES.bytes() / KEEPALIVE_BYTES;
 
     private final V3Context context;
     private final LeaseTimers timers = new LeaseTimers();
-    private final Budget keepAlives = new Budget("its limit for keepalives", MAX_KEEPALIVES);
+    private final Budget keepAlives;
+    private final Budget leases;
     private final LeaseTracker tracker;
     private final LeaseExpiry expiry;
     private final PendingRenewals renewals;
@@ -51,9 +53,14 @@ public final class V3LeaseService implements V3Service {
     private final Counter granted;
     private final Counter revoked;
     private final Counter renewed;
+    private volatile boolean poolIsFull;
 
     public V3LeaseService(V3Context context) {
         this.context = context;
+        this.keepAlives = new Budget(
+                "its limit for keepalives", MAX_KEEPALIVES, context.memory().work(KEEPALIVE_BYTES));
+        this.leases =
+                new Budget("its limit for leases", MAX_LEASES, context.memory().lasting(TIMER_BYTES));
         this.tracker = new LeaseTracker(context, timers);
         this.expiry = new LeaseExpiry(context, timers, tracker::millis);
         this.renewals = new PendingRenewals(context.member()::status);
@@ -109,6 +116,16 @@ public final class V3LeaseService implements V3Service {
         expiry.tick();
         renewals.tick();
         extensions.tick();
+        countLeases();
+    }
+
+    // Every member has a timer for each lease, so the pool can stop only the grants that this one gets.
+    private void countLeases() {
+        long more = Math.min(tracker.count(), MAX_LEASES) - leases.used();
+        if (more < 0) {
+            leases.leave(-more);
+        }
+        poolIsFull = more > 0 && !leases.tryEnter(more);
     }
 
     public CompletableFuture<Result<LeaseGrantResponse>> grant(LeaseGrantRequest request, V3Call call) {
@@ -121,6 +138,10 @@ public final class V3LeaseService implements V3Service {
                             "too many leases: the heap has room for " + MAX_LEASES
                                     + "; share leases between keys, or raise -Xmx in MUSTER_JAVA_OPTS")
                     .result());
+        }
+        if (poolIsFull) {
+            return CompletableFuture.completedFuture(
+                    new V3Error(V3Error.Code.RESOURCE_EXHAUSTED, leases.refusal()).result());
         }
         var grant = LeaseGrantRequest.newBuilder()
                 .setID(

@@ -5,6 +5,7 @@ import io.muster.api.v3.call.V3Dispatcher;
 import io.muster.api.v3.response.PartMemory;
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.MemoryPool;
 import io.muster.common.net.RequestStream;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.GrpcPort;
@@ -51,9 +52,11 @@ public final class V3Port implements Http2Service, AutoCloseable {
     ///
     /// @param dispatcher called at the first use, on a thread that may wait
     /// @param expected whether v3 clients are expected, see [#loaded]
-    public record Source(V3Settings settings, Supplier<V3Dispatcher> dispatcher, BooleanSupplier expected) {
+    /// @param memory the pool that the port shares with the services
+    public record Source(
+            V3Settings settings, Supplier<V3Dispatcher> dispatcher, BooleanSupplier expected, MemoryPool memory) {
         public Source(V3Settings settings, Supplier<V3Dispatcher> dispatcher) {
-            this(settings, dispatcher, () -> false);
+            this(settings, dispatcher, () -> false, MemoryPool.ofProcess());
         }
     }
 
@@ -61,11 +64,21 @@ public final class V3Port implements Http2Service, AutoCloseable {
         this.source = source;
         this.usage = usage;
         this.meters = meters;
-        this.connectionBytes =
-                shareOfHeap("grpc-connection-bytes", "gRPC connections", HeapShare.GRPC_CONNECTIONS, meters);
-        this.callBytes = shareOfHeap("grpc-call-bytes", "open v3 calls", HeapShare.V3_CALLS, meters);
+        this.connectionBytes = PortUsage.share(
+                "grpc-connection-bytes",
+                "gRPC connections",
+                HeapShare.GRPC_CONNECTIONS,
+                usage.memory.lasting(1),
+                meters);
+        this.callBytes =
+                PortUsage.share("grpc-call-bytes", "open v3 calls", HeapShare.V3_CALLS, usage.memory.calls(), meters);
         this.parts = new PartMemory(
-                shareOfHeap("large-response-bytes", "large v3 responses", HeapShare.V3_RESPONSE_PARTS, meters),
+                PortUsage.share(
+                        "large-response-bytes",
+                        "large v3 responses",
+                        HeapShare.V3_RESPONSE_PARTS,
+                        usage.memory.work(1),
+                        meters),
                 Scheduler.SYSTEM);
     }
 
@@ -163,10 +176,5 @@ public final class V3Port implements Http2Service, AutoCloseable {
         if (server != null) {
             server.close();
         }
-    }
-
-    private static Limit shareOfHeap(String label, String use, HeapShare share, MeterRegistry meters) {
-        long bytes = share.bytes();
-        return new Limit(label, "its limit of " + bytes + " bytes for " + use, bytes, meters);
     }
 }

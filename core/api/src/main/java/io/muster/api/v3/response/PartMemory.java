@@ -105,10 +105,12 @@ public final class PartMemory {
         }
 
         private boolean take(long bytes) {
-            if (budget.used() + bytes > budget.most()) {
+            if (budget.used() == 0) {
+                // Whatever else draws on the same pool, one response proceeds.
+                budget.force(bytes);
+            } else if (!budget.tryEnter(bytes)) {
                 return false;
             }
-            budget.force(bytes);
             held += bytes;
             return true;
         }

@@ -37,7 +37,8 @@ final class WatchLoop implements Executor {
     WatchLoop(V3Context context, long heapBytes) {
         this.context = context;
         this.thread = context.scheduler().newLoop("v3-watch", this::failed);
-        this.usage = new WatchUsage(heapBytes, context.settings().maxRequestBytes(), context.meters());
+        this.usage =
+                new WatchUsage(heapBytes, context.settings().maxRequestBytes(), context.memory(), context.meters());
         this.inbox = new RevisionInbox(usage.maxQueuedBytes, () -> execute(this::dispatch));
         this.live = new LiveEvents(context, usage);
         this.history = new HistoryPasses(context, this);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.admission.Budget;
+import io.muster.common.admission.MemoryPool;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.v3.Event;
 import io.muster.http.server.Limit;
@@ -49,10 +50,11 @@ final class WatchUsage {
 
     private final long fragmentBytes;
 
-    WatchUsage(long heapBytes, int maxRequestBytes, MeterRegistry meters) {
+    WatchUsage(long heapBytes, int maxRequestBytes, MemoryPool memory, MeterRegistry meters) {
         fragmentBytes = maxRequestBytes + FRAGMENT_ALLOWANCE - HEAD_BYTES;
         long most = HeapShare.V3_WATCHES.of(heapBytes) / WATCH_BYTES;
-        member = new Limit("v3-watches", "its limit of " + most + " v3 watches", most, meters);
+        member = new Limit(
+                "v3-watches", "its limit of " + most + " v3 watches", most, memory.lasting(WATCH_BYTES), meters);
         perStream = most / 2;
         maxQueuedBytes = HeapShare.V3_WATCH_RESPONSES.of(heapBytes);
         streams = gauge("watch_stream_total", "Open watch streams.", meters);

@@ -1,0 +1,227 @@
+package io.muster.api.v3.port;
+
+import static io.muster.api.v3.port.ScriptedPort.TIMEOUT_SECONDS;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.NettyChannelBuilder;
+import io.muster.api.v3.port.ScriptedPort.Call;
+import io.muster.grpc.v3.KVGrpc;
+import io.muster.grpc.v3.PutRequest;
+import io.muster.grpc.v3.PutResponse;
+import io.muster.grpc.v3.WatchCreateRequest;
+import io.muster.grpc.v3.WatchGrpc;
+import io.muster.grpc.v3.WatchRequest;
+import io.muster.grpc.v3.WatchResponse;
+import java.io.ByteArrayInputStream;
+import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/// Requests that together exceed `--max-body-bytes`, on each transport of the v3 API.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
+class WaitingRequestsTest {
+    // Only one of these fits at a time.
+    private static final int LARGE = 400_000;
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private ScriptedPort port;
+    private ManagedChannel channel;
+
+    enum Transport {
+        GRPC,
+        GZIP,
+        JSON,
+        CHUNKED,
+        WEBSOCKET
+    }
+
+    @BeforeAll
+    void start() throws Exception {
+        port = new ScriptedPort(null, "--max-body-bytes=1000000");
+        channel = NettyChannelBuilder.forAddress("127.0.0.1", port.uri("").getPort())
+                .usePlaintext()
+                .build();
+    }
+
+    @AfterEach
+    void release() {
+        port.awaitEmptyBudgets();
+    }
+
+    @AfterAll
+    void stop() {
+        channel.shutdownNow();
+        http.shutdownNow();
+        port.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void largeRequestsWaitAndSmallOnesPass(Transport transport) throws Exception {
+        List<Future<?>> puts = new ArrayList<>(List.of(put(transport, LARGE)));
+        Call first = port.nextCall();
+        Stream.generate(() -> put(transport, LARGE)).limit(4).forEach(puts::add);
+        port.awaitWaiting(4);
+
+        for (int size : new int[] {1, 20_000}) {
+            puts.add(put(transport == Transport.CHUNKED ? Transport.JSON : transport, size));
+            respond(port.nextCall(), size);
+        }
+        respond(first, LARGE);
+        serve(4, LARGE, puts);
+    }
+
+    @Test
+    void thousandsOfCallsWaitOnOneConnection() throws Exception {
+        List<Future<?>> puts = new ArrayList<>();
+        Stream.generate(() -> put(Transport.GRPC, 20_000)).limit(2_000).forEach(puts::add);
+        port.awaitWaiting(2_000 - 49);
+        assertTrue(port.used("waiting-input-bytes") < 2_000 * 9_000);
+        serve(2_000, 20_000, puts);
+    }
+
+    @Test
+    void cancelledAndExpiredCallsLeaveTheQueue() throws Exception {
+        Future<?> held = put(Transport.GRPC, LARGE);
+        Call first = port.nextCall();
+        Future<?> cancelled = put(Transport.GRPC, LARGE);
+        var _ = KVGrpc.newFutureStub(channel).withDeadlineAfter(1, SECONDS).put(request(LARGE));
+        port.awaitWaiting(2);
+        cancelled.cancel(true);
+        port.awaitWaiting(0);
+        respond(first, LARGE);
+        held.get(TIMEOUT_SECONDS, SECONDS);
+    }
+
+    @Test
+    void messagesOfAStreamWaitInOrder() throws Exception {
+        Future<?> held = put(Transport.GRPC, LARGE);
+        Call first = port.nextCall();
+        ClientCall<WatchRequest, WatchResponse> watch =
+                channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+        watch.start(new ClientCall.Listener<>() {}, new Metadata());
+        int[] sizes = {LARGE, 1, 5_000, LARGE, 1};
+        for (int size : sizes) {
+            watch.sendMessage(WatchRequest.newBuilder()
+                    .setCreateRequest(
+                            WatchCreateRequest.newBuilder().setKey(request(size).getValue()))
+                    .build());
+        }
+        watch.halfClose();
+        port.awaitWaiting(1);
+        respond(first, LARGE);
+        held.get(TIMEOUT_SECONDS, SECONDS);
+
+        ScriptedPort.Served served = port.nextStream();
+        for (int size : sizes) {
+            WatchRequest next = (WatchRequest) served.next().orElseThrow();
+            assertEquals(size, next.getCreateRequest().getKey().size());
+        }
+        assertTrue(served.next().isEmpty());
+        watch.cancel("done", null);
+    }
+
+    @Test
+    void stalledClientLosesItsMemoryToOneThatWaits() throws Exception {
+        try (Socket stalled = new Socket("127.0.0.1", port.uri("").getPort())) {
+            stalled.setSoTimeout(TIMEOUT_SECONDS * 1000);
+            String head = "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 700000\r\n\r\n";
+            stalled.getOutputStream().write((head + " ".repeat(10_000)).getBytes(US_ASCII));
+            port.awaitMetric("muster_limit_used{limit=\"v3-body-bytes\"} 700000.0");
+
+            serve(1, LARGE, List.of(put(Transport.GRPC, LARGE)));
+            String response = new String(stalled.getInputStream().readAllBytes(), US_ASCII);
+            assertTrue(response.matches("(?s)HTTP/1.1 503.*arrived too slowly.*try again later.*"), response);
+        }
+    }
+
+    private void serve(int count, int size, List<Future<?>> puts) throws Exception {
+        for (int i = 0; i < count; i++) {
+            respond(port.nextCall(), size);
+        }
+        for (Future<?> put : puts) {
+            put.get(TIMEOUT_SECONDS, SECONDS);
+        }
+    }
+
+    private static void respond(Call call, int size) {
+        assertEquals(size, ((PutRequest) call.request()).getValue().size());
+        call.respond(PutResponse.getDefaultInstance());
+    }
+
+    private static PutRequest request(int size) {
+        return PutRequest.newBuilder()
+                .setValue(ByteString.copyFrom(new byte[size]))
+                .build();
+    }
+
+    private static String json(int size) {
+        return "{\"value\":\"" + Base64.getEncoder().encodeToString(new byte[size]) + "\"}";
+    }
+
+    /// Fails unless the put succeeds.
+    private Future<?> put(Transport transport, int size) {
+        return switch (transport) {
+            case GRPC -> KVGrpc.newFutureStub(channel).put(request(size));
+            case GZIP -> KVGrpc.newFutureStub(channel).withCompression("gzip").put(request(size));
+            case JSON -> post(BodyPublishers.ofString(json(size)));
+            case CHUNKED ->
+                post(BodyPublishers.ofInputStream(
+                        () -> new ByteArrayInputStream(json(size).getBytes(US_ASCII))));
+            case WEBSOCKET -> send(json(size));
+        };
+    }
+
+    private Future<?> post(HttpRequest.BodyPublisher body) {
+        return http.sendAsync(
+                        HttpRequest.newBuilder(port.uri("/v3/kv/put"))
+                                .POST(body)
+                                .build(),
+                        BodyHandlers.ofString())
+                .thenAccept(response -> assertEquals("{}", response.body()));
+    }
+
+    private Future<?> send(String message) {
+        CompletableFuture<String> response = new CompletableFuture<>();
+        URI uri = URI.create(port.uri("/v3/kv/put").toString().replace("http:", "ws:"));
+        var _ = http.newWebSocketBuilder()
+                .buildAsync(uri, new WebSocket.Listener() {
+                    @Override
+                    public CompletionStage<?> onText(WebSocket socket, CharSequence text, boolean last) {
+                        response.complete(text.toString());
+                        return response;
+                    }
+                })
+                .thenCompose(socket -> socket.sendText(message, true));
+        return response.thenAccept(text -> assertEquals("{}", text));
+    }
+}

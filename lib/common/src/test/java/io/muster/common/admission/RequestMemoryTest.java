@@ -1,0 +1,132 @@
+package io.muster.common.admission;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RequestMemoryTest {
+    private static final int MB = 1 << 20;
+    private static final int PATIENCE_TICKS = 120;
+
+    private final Budget budget = new Budget("its limit", 8 * MB);
+    private final Queue<Runnable> timers = new ArrayDeque<>();
+    private final RequestMemory memory =
+            new RequestMemory(budget, RequestMemory.TICK.multipliedBy(PATIENCE_TICKS), timers::add);
+
+    private record Request(RequestMemory.Claim claim, CompletableFuture<Optional<Shortage>> turn) {
+        boolean isGranted() {
+            return turn.isDone() && turn.join().isEmpty();
+        }
+    }
+
+    @Test
+    void largeRequestsWaitInOrderAndSmallOnesOvertakeThem() {
+        List<Request> large = requests(5, 3 * MB);
+        assertEquals(3, memory.waiting());
+        assertTrue(request(20_000).isGranted());
+
+        large.get(2).claim().close();
+        large.get(0).claim().close();
+        assertTrue(large.get(3).isGranted());
+        assertEquals(1, memory.waiting());
+        assertEquals(0, budget.refused());
+    }
+
+    @Test
+    void smallRequestsDoNotStarveALargeOne() {
+        List<Request> small = requests(200, RequestMemory.SMALL_BYTES);
+        Request large = request(7 * MB);
+        small.subList(0, 64).forEach(request -> request.claim().close());
+        assertTrue(large.isGranted());
+    }
+
+    @Test
+    void holdersThatAllNeedMoreTakeTurns() {
+        List<Request> grown = requests(3, 2 * MB).stream()
+                .map(request -> new Request(request.claim(), request.claim().resize(8 * MB)))
+                .toList();
+        for (Request request : grown) {
+            assertTrue(request.isGranted());
+            assertTrue(budget.used() <= 12 * MB);
+            request.claim().close();
+        }
+        assertEquals(0, budget.used());
+    }
+
+    @Test
+    void manyStalledClientsDelayANewRequestOnlyOnce() {
+        for (Request stalled : requests(100, MB)) {
+            var _ = stalled.turn()
+                    .thenRun(() -> stalled.claim().arriving(_ -> stalled.claim().close()));
+        }
+        Request honest = request(MB);
+        tick(RequestMemory.SLOW_TICKS - 1);
+        assertFalse(honest.isGranted());
+        tick(1);
+        assertTrue(honest.isGranted());
+    }
+
+    @Test
+    void clientsThatKeepSendingKeepTheirMemory() {
+        List<Request> sending = requests(6, MB);
+        sending.forEach(request -> request.claim().arriving(_ -> request.claim().close()));
+        Request waiting = request(MB);
+        for (int i = 0; i < 3; i++) {
+            tick(RequestMemory.SLOW_TICKS - 1);
+            sending.forEach(request -> request.claim().received(RequestMemory.PROGRESS_BYTES));
+        }
+        assertFalse(waiting.turn().isDone());
+
+        // Half of them may also be slow.
+        tick(RequestMemory.SLOW_TICKS);
+        assertTrue(waiting.isGranted());
+        assertEquals(4 * MB, budget.used());
+    }
+
+    @Test
+    void rejectionsSayWhetherARetryCanHelp() {
+        Shortage never = request(9 * MB).turn().join().orElseThrow();
+        assertFalse(never.temporary());
+        assertTrue(never.text().contains("a retry cannot help"), never.text());
+
+        Request behindAHolder = requests(2, 5 * MB).getLast();
+        tick(PATIENCE_TICKS - 1);
+        assertFalse(behindAHolder.turn().isDone());
+        tick(1);
+        assertEquals(
+                Optional.of(new Shortage(budget.refusal(), true)),
+                behindAHolder.turn().getNow(Optional.empty()));
+        assertTrue(timers.isEmpty());
+    }
+
+    @Test
+    void withoutPatienceNothingWaits() {
+        RequestMemory strict = new RequestMemory(budget, Duration.ZERO);
+        assertEquals(Optional.empty(), strict.claim().resize(5 * MB).join());
+        assertTrue(strict.claim().resize(5 * MB).getNow(Optional.empty()).isPresent());
+    }
+
+    private Request request(long bytes) {
+        RequestMemory.Claim claim = memory.claim();
+        return new Request(claim, claim.resize(bytes));
+    }
+
+    private List<Request> requests(int count, long bytes) {
+        return Stream.generate(() -> request(bytes)).limit(count).toList();
+    }
+
+    private void tick(int times) {
+        for (int i = 0; i < times; i++) {
+            timers.remove().run();
+        }
+    }
+}
