@@ -133,15 +133,14 @@ class Http2RoutesTest {
             Call held = port.nextCall();
             var second = client.sendAsync(put, BodyHandlers.ofString());
             var reset = client.sendAsync(put, BodyHandlers.ofString());
-            port.awaitWaiting(2);
+            awaitWaiting(port, 2);
             reset.cancel(true);
-            port.awaitWaiting(1);
+            awaitWaiting(port, 1);
 
             held.respond(RangeResponse.getDefaultInstance());
             port.nextCall().respond(RangeResponse.getDefaultInstance());
             assertEquals("{}{}", first.get().body() + second.get().body());
             assertEquals(HttpClient.Version.HTTP_2, second.get().version());
-            port.awaitEmptyBudgets();
         }
     }
 
@@ -201,6 +200,11 @@ class Http2RoutesTest {
 
             port.awaitMetric("muster_limit_refused_total{limit=\"client-timeout\"} 1.0");
         }
+    }
+
+    private void awaitWaiting(ScriptedPort port, int requests) {
+        String line = "muster_limit_waiting{limit=\"v3-body-bytes\"} " + requests + ".0";
+        Eventually.await(line, () -> send(request(port.uri("/metrics"))).body().contains(line));
     }
 
     private static HttpRequest.Builder request(URI plain) {

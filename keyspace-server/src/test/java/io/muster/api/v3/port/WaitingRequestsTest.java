@@ -92,7 +92,8 @@ class WaitingRequestsTest {
         Stream.generate(() -> put(transport, LARGE)).limit(4).forEach(puts::add);
         port.awaitWaiting(4);
 
-        for (int size : new int[] {1, 20_000}) {
+        // Small enough for one WebSocket frame. Requests of unknown length wait like large ones.
+        for (int size : new int[] {1, 8_000}) {
             puts.add(put(transport == Transport.CHUNKED ? Transport.JSON : transport, size));
             respond(port.nextCall(), size);
         }
