@@ -19,7 +19,7 @@ final class PlantedV3Bugs {
                 bug(
                         "v3-local-reads",
                         "Linearizable ranges do not ask the leader.",
-                        Mutation.before("api.v3.call.V3Context", "read", code -> code.iconst_0()
+                        Mutation.before("api.v3.call.V3Context", "readShared", code -> code.iconst_0()
                                 .istore(2))),
                 bug(
                         "v3-early-reads",
