@@ -90,7 +90,7 @@ public final class KeysHandler implements AutoCloseable {
         String reason = exchange.explain(rejection);
         switch (rejection) {
             case TOO_LARGE -> PlainText.send(413, reason + "; see --max-request-bytes\n", response, callback);
-            case NO_ROOM -> usage.bodyBytes.refuse(response, callback);
+            case NO_ROOM -> PlainText.send(503, reason + "\n", response, callback);
             case BROKEN, DEEP_JSON ->
                 answers.outcome(new Failure(ErrorCode.INVALID_FORM, reason, 0), response, callback);
             // The key is too deep as well, and that error names its levels.

@@ -145,6 +145,11 @@ class OverloadTest {
         assertEquals(201, first.answer("PUT").status());
         eventually("room", yes(() -> metric(other, "muster_limit_used{limit=\"body-bytes\"}") == 0));
         assertEquals(201, other.exchange("PUT", "/v2/keys/b", large).status());
+
+        String never = write("/v2/keys/c", large + large);
+        other.send(never.substring(0, never.length() - 1_000));
+        String refusal = other.answer("PUT").body();
+        assertTrue(refusal.contains("--max-body-bytes=100000; a retry cannot help"), refusal);
     }
 
     @Test

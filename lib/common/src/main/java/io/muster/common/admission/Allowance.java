@@ -11,6 +11,7 @@ public final class Allowance implements AutoCloseable {
     // Guarded by this.
     private long held;
     private boolean sparing;
+    private long missingBytes;
 
     public Allowance(Budget budget) {
         this.budget = budget;
@@ -55,8 +56,8 @@ public final class Allowance implements AutoCloseable {
     }
 
     /// The message for a client whose bytes did not fit.
-    public String refusal() {
-        return budget.refusal();
+    public synchronized String refusal() {
+        return missingBytes > budget.most() ? budget.excess(missingBytes) : budget.refusal();
     }
 
     @Override
@@ -67,6 +68,7 @@ public final class Allowance implements AutoCloseable {
     private boolean grow(long bytes, long spare) {
         long more = counted(held + bytes) - counted(held);
         if (more > 0 && !reservation.grow(more, spare)) {
+            missingBytes = more;
             return false;
         }
         held += bytes;

@@ -98,9 +98,9 @@ public class Budget {
     }
 
     /// The message for a request that needs more than the whole budget.
-    final String excess(long units) {
+    public final String excess(long units) {
         return "the request needs " + units + " bytes of memory, more than " + limit
-                + "; a retry cannot help: send a smaller request, or raise the limit";
+                + "; a retry cannot help: make the request smaller, or raise that limit or the heap (-Xmx)";
     }
 
     final void countRefusal() {

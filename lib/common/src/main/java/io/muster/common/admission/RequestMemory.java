@@ -120,7 +120,7 @@ public final class RequestMemory {
         /// @param slow must end the request. Called on any thread, and again until it has.
         public void arriving(Consumer<Shortage> slow) {
             synchronized (RequestMemory.this) {
-                if (!closed) {
+                if (counted && !closed) {
                     onSlow = slow;
                     progressTick = ticks;
                     lane.arriving.add(this);

@@ -31,6 +31,15 @@ class AllowanceTest {
     }
 
     @Test
+    void refusalAdvisesARetryOnlyIfThatCanHelp() {
+        assertFalse(allowance.grow(FREE_BYTES + 8_001));
+        assertTrue(allowance.refusal().contains("a retry cannot help"), allowance.refusal());
+        budget.force(1);
+        assertFalse(allowance.grow(FREE_BYTES + 8_000));
+        assertTrue(allowance.refusal().contains("try again later"), allowance.refusal());
+    }
+
+    @Test
     void closedAllowanceTakesNothing() {
         allowance.close();
         assertFalse(allowance.grow(FREE_BYTES + 1));

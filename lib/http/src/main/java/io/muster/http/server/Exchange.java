@@ -170,7 +170,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
     }
 
     void reject(Rejection rejection) {
-        if (rejection == Rejection.NO_ROOM) {
+        if (rejection == Rejection.NO_ROOM && (shortage == null || shortage.temporary())) {
             response.getHeaders().put(HttpHeader.RETRY_AFTER, "1");
         }
         handler().reject(rejection, this);
@@ -213,6 +213,14 @@ public final class Exchange implements Consumer<@Nullable Object> {
         reject(Rejection.of(cause));
     }
 
+    /// Rejects a body that does not wait, because [#bodyBudget] lacks this many bytes.
+    void rejectBody(long bytes) {
+        Budget budget = bodyBudget();
+        boolean temporary = bytes <= budget.most();
+        shortage = new Shortage(temporary ? budget.refusal() : budget.excess(bytes), temporary);
+        reject(Rejection.NO_ROOM);
+    }
+
     private void serveJson() {
         Nesting.Json json = Nesting.ofJson(body);
         if (json.isTooDeep()) {
@@ -225,7 +233,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
         } else if (body.length <= RequestBody.SMALL_BYTES || hold(bodyBudget(), json.parsedBytes())) {
             handler().serve(this);
         } else {
-            reject(Rejection.NO_ROOM);
+            rejectBody(body.length + json.parsedBytes());
         }
     }
 

@@ -95,7 +95,8 @@ public final class RequestBody implements Runnable {
             complete = chunk.isLast();
             chunk.release();
             if (!room) {
-                giveUp(Rejection.NO_ROOM);
+                discard();
+                exchange.rejectBody(Math.max(received, request.getLength()));
                 return;
             }
             if (received > maxBytes) {

@@ -123,6 +123,10 @@ public final class WebSocket implements AutoCloseable {
         claim.close();
         claim = exchange.usage().v3Requests.claim();
         try {
+            // Buffered input must not take memory that nobody would release.
+            if (!endPoint.isOpen()) {
+                throw new EOFException("the WebSocket is closed");
+            }
             ByteArrayOutputStream message = new ByteArrayOutputStream();
             readMessage(message);
             return checked(message.toByteArray());
