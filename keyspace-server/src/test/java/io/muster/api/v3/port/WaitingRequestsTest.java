@@ -21,6 +21,7 @@ import io.muster.grpc.v3.WatchGrpc;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
 import java.io.ByteArrayInputStream;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -153,7 +154,8 @@ class WaitingRequestsTest {
 
     @Test
     void stalledClientLosesItsMemoryToOneThatWaits() throws Exception {
-        try (Socket stalled = new Socket("127.0.0.1", port.uri("").getPort())) {
+        try (Socket stalled =
+                new Socket(InetAddress.getLoopbackAddress(), port.uri("").getPort())) {
             stalled.setSoTimeout(TIMEOUT_SECONDS * 1000);
             String head = "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 700000\r\n\r\n";
             stalled.getOutputStream().write((head + " ".repeat(10_000)).getBytes(US_ASCII));
