@@ -24,6 +24,8 @@ final class ResponseQueue {
 
     /// What is sent in one step.
     sealed interface Step {
+        /// Small messages.
+        ///
         /// @param messages each with its prefix
         /// @param bytes what they hold of the call's allowance
         record Batch(List<byte[]> messages, long bytes) implements Step {}
