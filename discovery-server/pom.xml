@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>api</artifactId>
+      <artifactId>client-port</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>

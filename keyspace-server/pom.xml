@@ -21,7 +21,7 @@
   <dependencies>
     <dependency>
       <groupId>io.muster</groupId>
-      <artifactId>api</artifactId>
+      <artifactId>client-port</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -86,6 +86,12 @@
     <dependency>
       <groupId>io.muster</groupId>
       <artifactId>api</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.muster</groupId>
+      <artifactId>client-port</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>api</artifactId>
-  <description>Everything on the client port: the v2 and v3 APIs and the console.</description>
+  <description>The v3 API with its transports, and the passwords and dialects that it shares with v2.</description>
 
   <properties>
     <!-- cluster tests often wait for timeouts -->
@@ -37,20 +37,12 @@
       <artifactId>java-jwt</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-yaml</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
     </dependency>
     <dependency>
       <groupId>io.muster</groupId>
@@ -98,7 +90,7 @@
 
   <build>
     <plugins>
-      <!-- v2 and v3 test servers, for the tests of other modules -->
+      <!-- v3 test servers, for the tests of other modules -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

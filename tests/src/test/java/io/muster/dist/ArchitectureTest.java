@@ -224,6 +224,7 @@ class ArchitectureTest {
                         "member",
                         "offline",
                         "api",
+                        "client-port",
                         "keyspace-server",
                         "discovery-server",
                         "grpc"))
