@@ -87,7 +87,9 @@ class V3ChannelTest {
                                 "/" + method.getFullMethodName(),
                                 prototype(method.getResponseMarshaller()),
                                 !method.getType().clientSendsOneMessage()),
-                        RequestMethod.of(prototype(method.getRequestMarshaller())));
+                        method.getType().serverSendsOneMessage()
+                                ? RequestMethod.of(prototype(method.getRequestMarshaller()))
+                                : RequestMethod.ofStream(prototype(method.getRequestMarshaller())));
             }
         }
     }
