@@ -92,7 +92,7 @@ final class StreamWriter {
         int window =
                 Math.min(windows.windowSize(connection.stream(id)), windows.windowSize(connection.connectionStream()));
         // Streams that stall must not slow down the others of their connection.
-        long share = context.channel().isWritable() ? Math.max(SLICE_BYTES - pendingBytes, SLICE_BYTES / 16) : 0;
+        long share = context.channel().isWritable() ? Math.max(SLICE_BYTES - pendingBytes, SLICE_BYTES / 4) : 0;
         return Math.min(window, share);
     }
 
