@@ -8,6 +8,8 @@ public interface Parts {
     /// A part ends with the element that reaches this size on the heap.
     int BYTES = 256 << 10;
 
+    /// A part, and the position after it.
+    ///
     /// @param part may be empty
     /// @param rest null after the last part
     record Next(Part part, @Nullable Parts rest) {}

@@ -40,6 +40,8 @@ public final class WriteOutline {
         this.revision = revision;
     }
 
+    /// The outline of the whole response.
+    ///
     /// @param keys right after the command's entry, before anything more is purged
     /// @param response the incomplete one
     public static Outline<?> of(Keys keys, RangeOutlines ranges, V3Command command, Message response) {
