@@ -36,6 +36,9 @@ public final class MvccStore {
     /// The number of the write that completed `stored`.
     private long storedWrite;
 
+    /// A compaction revision after which the backend has all history.
+    private long purged;
+
     private volatile MvccState state;
 
     /// What readers see while the backend may be ahead of `stored`.
@@ -58,6 +61,7 @@ public final class MvccStore {
         this.purger = new Purger(backend);
         this.stored = StoredState.load(backend);
         this.storedWrite = tables.writes();
+        this.purged = stored.totals().compactRevision();
         this.state = stored.summary();
     }
 
@@ -136,6 +140,7 @@ public final class MvccStore {
     ///
     /// @return whether more is left
     public boolean purge() {
+        markPurged(stored.totals().compactRevision());
         return purger.step(stored.totals());
     }
 
@@ -178,20 +183,22 @@ public final class MvccStore {
         return state;
     }
 
-    private static StoredState skipped(StoredState state, long revision) {
-        return revision <= state.totals().revision()
-                ? state
-                : new StoredState(
-                        state.appliedIndex(),
-                        state.totals().continuedAt(revision),
-                        state.leaseBytes(),
-                        state.alarms(),
-                        state.auth());
+    private StoredState skipped(StoredState from, long revision) {
+        if (revision <= from.totals().revision()) {
+            return from;
+        }
+        // No watch may continue across the gap.
+        markPurged(revision);
+        return from.with(from.totals().continuedAt(revision));
+    }
+
+    private synchronized void markPurged(long revision) {
+        purged = Math.max(purged, revision);
     }
 
     private synchronized StoreView newView() {
         Backend.View snapshot = backend.view();
-        return new StoreView(snapshot, tables.over(snapshot, storedWrite), stored, counts, sortBytes);
+        return new StoreView(snapshot, tables.over(snapshot, storedWrite), stored, purged, counts, sortBytes);
     }
 
     private synchronized StoredState beginEntry() {

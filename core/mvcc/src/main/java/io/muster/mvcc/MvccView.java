@@ -49,6 +49,9 @@ public interface MvccView extends AutoCloseable {
     /// Replaces this view with one that reports its work, see [io.muster.mvcc.backend.MeteredView].
     MvccView metered(IntConsumer work);
 
+    /// Replaces this view with one for [#events] alone, without the compactions whose purge has not begun.
+    MvccView unpurged();
+
     /// The reads of the console, with the permissions of an identity.
     Inspector inspect(Identity identity);
 

@@ -27,6 +27,7 @@ import io.muster.mvcc.kv.RangeChunks;
 import io.muster.mvcc.kv.RangeCounts;
 import io.muster.mvcc.kv.RangeOutlines;
 import io.muster.mvcc.kv.RangeQuery;
+import io.muster.mvcc.kv.Totals;
 import io.muster.mvcc.kv.Transaction;
 import io.muster.mvcc.kv.WriteOutline;
 import java.util.List;
@@ -43,6 +44,7 @@ final class StoreView implements MvccView, Backend.View {
     private final TableReader cached;
     private final AtomicInteger sharers;
     private final StoredState stored;
+    private final long purged;
     private final RangeCounts counts;
     private final Budget sortBytes;
     private final RangeOutlines outlines;
@@ -50,8 +52,15 @@ final class StoreView implements MvccView, Backend.View {
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /// @param cached the snapshot behind the cache. It is for single keys only: scans and hashes would displace them.
-    StoreView(Backend.View snapshot, TableReader cached, StoredState stored, RangeCounts counts, Budget sortBytes) {
-        this(snapshot, cached, new AtomicInteger(1), stored, counts, sortBytes);
+    /// @param purged a compaction revision after which the snapshot has all history
+    StoreView(
+            Backend.View snapshot,
+            TableReader cached,
+            StoredState stored,
+            long purged,
+            RangeCounts counts,
+            Budget sortBytes) {
+        this(snapshot, cached, new AtomicInteger(1), stored, purged, counts, sortBytes);
     }
 
     private StoreView(
@@ -59,12 +68,14 @@ final class StoreView implements MvccView, Backend.View {
             TableReader cached,
             AtomicInteger sharers,
             StoredState stored,
+            long purged,
             RangeCounts counts,
             Budget sortBytes) {
         this.snapshot = snapshot;
         this.cached = cached;
         this.sharers = sharers;
         this.stored = stored;
+        this.purged = purged;
         this.counts = counts;
         this.sortBytes = sortBytes;
         this.outlines = new RangeOutlines(counts, sortBytes);
@@ -74,7 +85,7 @@ final class StoreView implements MvccView, Backend.View {
     /// Another view of the same state. This one must be open.
     StoreView share() {
         sharers.incrementAndGet();
-        return new StoreView(snapshot, cached, sharers, stored, counts, sortBytes);
+        return new StoreView(snapshot, cached, sharers, stored, purged, counts, sortBytes);
     }
 
     @Override
@@ -148,7 +159,15 @@ final class StoreView implements MvccView, Backend.View {
     @Override
     public MvccView metered(IntConsumer work) {
         closed.set(true);
-        return new StoreView(new MeteredView(snapshot, work), cached, sharers, stored, counts, sortBytes);
+        return new StoreView(new MeteredView(snapshot, work), cached, sharers, stored, purged, counts, sortBytes);
+    }
+
+    @Override
+    public MvccView unpurged() {
+        closed.set(true);
+        Totals totals = stored.totals();
+        Totals earlier = totals.compacted(Math.min(purged, totals.compactRevision()), totals.compactedBytes());
+        return new StoreView(snapshot, cached, sharers, stored.with(earlier), purged, counts, sortBytes);
     }
 
     @Override

@@ -61,6 +61,10 @@ record StoredState(long appliedIndex, Totals totals, long leaseBytes, Alarms ala
         return new Mutation(Table.META, KEY, row.putLong(leaseBytes).put(active).array());
     }
 
+    StoredState with(Totals other) {
+        return new StoredState(appliedIndex, other, leaseBytes, alarms, auth);
+    }
+
     MvccState summary() {
         return new MvccState(
                 appliedIndex,

@@ -80,6 +80,11 @@ public final class TestStream<Q, A extends Message> implements V3Responses<A>, A
         transport = holder;
     }
 
+    /// Ends [#divert].
+    public void restoreTransport() {
+        transport = reply -> received.add(reply.takeWhole());
+    }
+
     /// Sets whether the client reads.
     public void setReady(boolean reads) {
         ready = reads;

@@ -68,7 +68,7 @@ public record Totals(
         return new Totals(later, later, keys, liveBytes, historyBytes, historyBytes, digest, lineage);
     }
 
-    Totals compacted(long at, long bytes) {
+    public Totals compacted(long at, long bytes) {
         return new Totals(revision, at, keys, liveBytes, historyBytes, bytes, digest, lineage);
     }
 

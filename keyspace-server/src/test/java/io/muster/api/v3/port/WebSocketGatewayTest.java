@@ -9,11 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.port.ScriptedPort.Call;
 import io.muster.api.v3.port.ScriptedPort.Served;
+import io.muster.grpc.v3.Event;
+import io.muster.grpc.v3.KeyValue;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
+import io.muster.mvcc.api.Outline;
+import io.muster.mvcc.api.Part;
+import io.muster.mvcc.api.Parts;
+import io.muster.mvcc.api.Result;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -85,6 +92,40 @@ class WebSocketGatewayTest {
         socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
         ScriptedPort.awaitEnd(served.client());
         assertEquals("closed", poll(received));
+        port.awaitEmptyBudgets();
+    }
+
+    @Test
+    void largeEventsAreOneMessageWhetherSharedOrFromDisk() throws Exception {
+        WebSocket socket = open(http.newWebSocketBuilder(), "/v3/watch");
+        Served served = port.nextStream();
+        WatchResponse head = WatchResponse.newBuilder().setWatchId(7).build();
+        Part part = new Part(WatchResponse.newBuilder()
+                .addEvents(Event.newBuilder()
+                        .setKv(KeyValue.newBuilder().setValue(ByteString.copyFromUtf8("abc".repeat(400_000)))))
+                .build());
+        Parts last = _ -> Result.of(new Parts.Next(part, null));
+        Parts both = _ -> Result.of(new Parts.Next(part, last));
+        int field = WatchResponse.EVENTS_FIELD_NUMBER;
+        String event = "{\"kv\":{\"value\":\"" + "YWJj".repeat(400_000) + "\"}}";
+        String response = "{\"result\":{\"watch_id\":\"7\",\"events\":[%s]}}";
+        BlockingQueue<String> released = new LinkedBlockingQueue<>();
+
+        served.responses().send(new V3Reply<>(new Outline.Shared<>(head, field, part), () -> released.add("shared")));
+        assertTrue(response.formatted(event).equals(poll(received)), "the shared event");
+        assertEquals("shared", poll(released));
+
+        served.responses()
+                .send(new V3Reply<>(
+                        new Outline.Listed<>(head, field, 2L * part.message().getSerializedSize(), both),
+                        () -> released.add("stored")));
+        served.responses().send(head);
+        assertTrue(response.formatted(event + "," + event).equals(poll(received)), "the events from disk");
+        assertEquals("{\"result\":{\"watch_id\":\"7\"}}", poll(received));
+        assertEquals("stored", poll(released));
+
+        socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
+        ScriptedPort.awaitEnd(served.client());
         port.awaitEmptyBudgets();
     }
 

@@ -4,6 +4,7 @@ import io.muster.api.v3.call.SharedView;
 import io.muster.api.v3.call.V3Context;
 import io.muster.api.v3.watch.HistoryScan.Page;
 import io.muster.grpc.v3.ResponseHeader;
+import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.events.InterestSet;
@@ -61,6 +62,10 @@ final class HistoryPasses {
         private Pass(InterestSet<V3Watch> watches, long next) {
             this.watches = watches;
             this.next = next;
+        }
+
+        long next() {
+            return next;
         }
     }
 
@@ -182,14 +187,29 @@ final class HistoryPasses {
 
     /// Runs on a reader thread, possibly more than once.
     private Outcome scan(InterestSet<V3Watch> watches, long from, Function<HistoryScan, Page> step) {
-        try (SharedView view = new SharedView(context.view(), context.readers())) {
-            long compacted = view.view().state().compactRevision();
-            if (from < compacted) {
-                return new Outcome.Compacted(compacted);
+        try (SharedView view = open(watches, from)) {
+            if (from < view.view().state().compactRevision()) {
+                return new Outcome.Compacted(context.log().state().compactRevision());
             }
             Page page = step.apply(new HistoryScan(view, watches, loop.usage()));
             return new Outcome.Read(page, view.retain());
         }
+    }
+
+    /// The view that has most of a revision. Even a compaction at the revision itself removes its `prev_kv`.
+    private SharedView open(InterestSet<V3Watch> watches, long from) {
+        MvccView present = context.view();
+        if (from > present.state().compactRevision()
+                || watches.members().stream().allMatch(watch -> from <= watch.compactedAtStart)) {
+            return new SharedView(present, context.readers());
+        }
+        SharedView kept = loop.kept().open(from);
+        if (kept == null) {
+            // Views show a compaction a moment before it is kept.
+            return new SharedView(present.unpurged(), context.readers());
+        }
+        present.close();
+        return kept;
     }
 
     private void finish(Pass pass, Result<Outcome> result) {

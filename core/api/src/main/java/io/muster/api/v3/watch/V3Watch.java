@@ -16,6 +16,9 @@ final class V3Watch {
     final Identity identity;
     final boolean progressNotify;
 
+    /// The compaction revision when it was created. It gets no [KeptHistory] up to that one.
+    final long compactedAtStart;
+
     /// No earlier revision may be sent. A lagging watch enters a pass exactly here.
     long next;
 
@@ -30,12 +33,20 @@ final class V3Watch {
     /// Whether it had no event in this interval of progress notifications.
     boolean idle = true;
 
-    V3Watch(WatchSession session, long id, KeyRange range, Identity identity, WatchCreateRequest request, long start) {
+    V3Watch(
+            WatchSession session,
+            long id,
+            KeyRange range,
+            Identity identity,
+            WatchCreateRequest request,
+            long start,
+            long compactedAtStart) {
         this.session = session;
         this.id = id;
         this.interest = Interest.of(range, request);
         this.identity = identity;
         this.progressNotify = request.getProgressNotify();
+        this.compactedAtStart = compactedAtStart;
         this.next = start;
     }
 
@@ -43,6 +54,11 @@ final class V3Watch {
     /// watches have got it.
     boolean isAt(long revision) {
         return !lagging && next <= revision + 1;
+    }
+
+    /// The first revision that it has not got, while it lags.
+    long position() {
+        return pass == null ? next : pass.next();
     }
 
     /// The events that are not before [#next].

@@ -25,6 +25,7 @@ final class WatchLoop implements Executor {
     private final EventLoop thread;
     private final WatchUsage usage;
     private final RevisionInbox inbox;
+    private final KeptHistory kept;
     private final LiveEvents live;
     private final HistoryPasses history;
     private final Set<WatchSession> sessions = new LinkedHashSet<>();
@@ -40,10 +41,12 @@ final class WatchLoop implements Executor {
         this.usage =
                 new WatchUsage(heapBytes, context.settings().maxRequestBytes(), context.memory(), context.meters());
         this.inbox = new RevisionInbox(usage.maxQueuedBytes, () -> execute(this::dispatch));
+        this.kept = new KeptHistory(context, () -> usage.streams.get() > 0);
         this.live = new LiveEvents(context, usage);
         this.history = new HistoryPasses(context, this);
         // etcd waits two to three election timeouts. The least lease TTL is one and a half, rounded up.
         this.leaderlessNanos = TimeUnit.SECONDS.toNanos(context.settings().minLeaseTtl()) * 3 / 2;
+        context.log().subscribe(kept);
         context.log().subscribe(inbox);
         inbox.startAt(context.log().state().revision());
         thread.start();
@@ -63,7 +66,7 @@ final class WatchLoop implements Executor {
 
     /// May be called from any thread.
     void tick() {
-        if (usage.streams.get() > 0) {
+        if (usage.streams.get() > 0 || !kept.isEmpty()) {
             execute(() -> {
                 checkAccess();
                 long now = context.scheduler().nanoTime();
@@ -72,6 +75,7 @@ final class WatchLoop implements Executor {
                 }
                 boolean leaderLost = now - leaderSeenAt > leaderlessNanos;
                 List.copyOf(sessions).forEach(session -> session.tick(now, leaderLost));
+                releaseHistory();
             });
         }
     }
@@ -88,6 +92,10 @@ final class WatchLoop implements Executor {
 
     HistoryPasses history() {
         return history;
+    }
+
+    KeptHistory kept() {
+        return kept;
     }
 
     WatchUsage usage() {
@@ -128,8 +136,22 @@ final class WatchLoop implements Executor {
         }
     }
 
+    /// Releases the compacted history that no watch needs any more.
+    private void releaseHistory() {
+        if (!kept.isEmpty()) {
+            long first = sessions.isEmpty() ? Long.MAX_VALUE : live.revision() + 1;
+            for (WatchSession session : sessions) {
+                first = Math.min(first, session.firstNeeded(kept));
+            }
+            kept.releaseBefore(first);
+        }
+    }
+
     private void dispatch() {
         live.dispatch(inbox.take());
+        if (usage.lagging.get() == 0) {
+            kept.releaseBefore(live.revision() + 1);
+        }
         if (!awaitingProgress.isEmpty()) {
             List<WatchSession> waiting = List.copyOf(awaitingProgress);
             awaitingProgress.clear();

@@ -4,6 +4,8 @@ import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Responses;
 import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.WatchResponse;
+import io.muster.host.loop.Scheduler;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +36,7 @@ final class WatchOutbox {
 
     private final V3Responses<WatchResponse> responses;
     private final WatchUsage usage;
+    private final Scheduler clock;
     private final Queue<Item> items = new ArrayDeque<>(2);
 
     /// The responses that the transport reads from a view.
@@ -45,14 +48,18 @@ final class WatchOutbox {
     /// How many fragments of the first item were sent.
     private int sentFragments;
 
+    /// Since when the first item waits for the client.
+    private volatile long waitingSince;
+
     private long bytes;
     private int storedItems;
     private boolean moved;
     private boolean closed;
 
-    WatchOutbox(V3Responses<WatchResponse> responses, WatchUsage usage) {
+    WatchOutbox(V3Responses<WatchResponse> responses, WatchUsage usage, Scheduler clock) {
         this.responses = responses;
         this.usage = usage;
+        this.clock = clock;
     }
 
     /// Whether a response that the client can do without may be sent.
@@ -109,9 +116,16 @@ final class WatchOutbox {
         return stalled;
     }
 
+    /// Whether the client has left its responses untaken for this long. As above, a response from a view does not
+    // count.
+    boolean hasWaited(Duration time) {
+        return !items.isEmpty() && streaming.get() == 0 && clock.nanoTime() - waitingSince > time.toNanos();
+    }
+
     void flush() {
         while (!items.isEmpty() && (closed || responses.isReady())) {
             moved = true;
+            waitingSince = clock.nanoTime();
             Item item = items.element();
             if (item instanceof Events events && !closed) {
                 transmit(events.watch(), events.batch(), sentFragments++, events.header());
@@ -164,6 +178,9 @@ final class WatchOutbox {
     }
 
     private void add(Item item) {
+        if (items.isEmpty()) {
+            waitingSince = clock.nanoTime();
+        }
         items.add(item);
         flush();
     }
@@ -182,6 +199,7 @@ final class WatchOutbox {
     private V3Reply<WatchResponse> tracked(V3Reply<WatchResponse> reply) {
         streaming.incrementAndGet();
         return new V3Reply<>(reply.outline(), () -> {
+            waitingSince = clock.nanoTime();
             streaming.decrementAndGet();
             reply.release().run();
         });

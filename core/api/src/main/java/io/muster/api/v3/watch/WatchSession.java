@@ -8,6 +8,7 @@ import io.muster.grpc.v3.ResponseHeader;
 import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchResponse;
 import io.muster.member.v3.V3Settings;
+import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.KeyRange;
 import io.muster.mvcc.api.V3Error;
 import java.time.Duration;
@@ -30,6 +31,9 @@ final class WatchSession {
 
     /// An open view keeps compacted history on disk, so a client that reads nothing may not keep one forever.
     private static final Duration STALL = Duration.ofMinutes(5);
+
+    /// Compacted history is not kept for a client that has read nothing for this long.
+    private static final Duration PAUSE = Duration.ofSeconds(30);
 
     private static final V3Error STALLED = new V3Error(
             V3Error.Code.UNAVAILABLE,
@@ -63,7 +67,7 @@ final class WatchSession {
         this.usage = loop.usage();
         this.responses = responses;
         this.requiresLeader = requiresLeader;
-        this.outbox = new WatchOutbox(responses, usage);
+        this.outbox = new WatchOutbox(responses, usage, context.scheduler());
         this.backlog = new WatchBacklog(loop, outbox);
         Duration interval = context.settings().progressNotifyInterval();
         long nanos = (interval.isPositive() ? interval : V3Settings.DEFAULT.progressNotifyInterval()).toNanos();
@@ -85,14 +89,18 @@ final class WatchSession {
             return;
         }
         long id = request.getWatchId() == 0 ? freeId() : request.getWatchId();
-        long revision = context.log().state().revision();
+        MvccState state = context.log().state();
+        long revision = state.revision();
         long start = request.getStartRevision() == 0 ? revision + 1 : request.getStartRevision();
-        V3Watch watch = new V3Watch(this, id, range, identity, request, start);
+        V3Watch watch = new V3Watch(this, id, range, identity, request, start, state.compactRevision());
         watches.put(id, watch);
         weight += WatchUsage.weight(range);
         usage.watches.incrementAndGet();
         outbox.send(response(id, revision).setCreated(true).build());
-        if (!loop.live().join(watch)) {
+        if (start < state.compactRevision()) {
+            backlog.add(watch, start);
+            compacted(watch, state.compactRevision());
+        } else if (!loop.live().join(watch)) {
             backlog.add(watch, start);
         }
     }
@@ -214,6 +222,20 @@ final class WatchSession {
         if (context.checkRead(watch.identity, watch.interest.range()) != null || !outbox.offer(watch, events, header)) {
             backlog.add(watch, events.firstRevision());
         }
+    }
+
+    /// The first revision that its lagging watches need and can still get; [Long#MAX_VALUE] if there is none.
+    long firstNeeded(KeptHistory kept) {
+        long first = Long.MAX_VALUE;
+        if (!backlog.isEmpty() && !outbox.hasWaited(PAUSE)) {
+            for (V3Watch watch : watches.values()) {
+                long position = watch.position();
+                if (watch.lagging && position < first && !kept.hasLost(position)) {
+                    first = position;
+                }
+            }
+        }
+        return first;
     }
 
     WatchBacklog backlog() {

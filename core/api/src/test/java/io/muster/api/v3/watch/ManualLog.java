@@ -9,8 +9,10 @@ import io.muster.mvcc.MvccStore;
 import io.muster.mvcc.MvccView;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
+import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.DamagedStoreException;
 import io.muster.mvcc.backend.MemoryBackend;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 
 /// A real store in memory, without Raft: commands are applied in the caller.
 public final class ManualLog implements V3Log {
-    private final MvccStore store = new MvccStore(new MemoryBackend());
+    private int openViews;
+    private final MvccStore store = new MvccStore(counting(Backend.class, new MemoryBackend()));
     private final List<Listener> listeners = new ArrayList<>();
     private boolean silent;
 
@@ -32,6 +35,23 @@ public final class ManualLog implements V3Log {
     /// The number of views so far.
     public int views;
 
+    /// Runs when views include an entry, but the listeners have not heard of it.
+    Runnable beforeListeners = () -> {};
+
+    long openViews() {
+        return openViews;
+    }
+
+    /// Applies commands as one entry.
+    Applied apply(List<V3Command> commands) {
+        Applied applied = store.apply(store.appliedIndex() + 1, now(), commands);
+        beforeListeners.run();
+        if (!silent) {
+            listeners.forEach(listener -> listener.applied(applied.revisions(), state()));
+        }
+        return applied;
+    }
+
     /// Makes changes that the listeners learn of only as a snapshot.
     public void bySnapshot(Runnable changes) {
         silent = true;
@@ -42,11 +62,8 @@ public final class ManualLog implements V3Log {
 
     @Override
     public CompletableFuture<Result<Message>> propose(V3Command command) {
-        Applied applied = store.apply(store.appliedIndex() + 1, now(), List.of(command));
-        if (!silent) {
-            listeners.forEach(listener -> listener.applied(applied.revisions(), state()));
-        }
-        return CompletableFuture.completedFuture(applied.results().getFirst());
+        return CompletableFuture.completedFuture(
+                apply(List.of(command)).results().getFirst());
     }
 
     @Override
@@ -115,5 +132,20 @@ public final class ManualLog implements V3Log {
     @Override
     public long diskBytes() {
         return 0;
+    }
+
+    /// Counts the views that a backend opens and that are closed.
+    private <T> T counting(Class<T> type, T target) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, args) -> {
+            Object result = method.invoke(target, args);
+            if (result instanceof Backend.View view) {
+                openViews++;
+                return counting(Backend.View.class, view);
+            }
+            if (method.getName().equals("close")) {
+                openViews--;
+            }
+            return result;
+        }));
     }
 }

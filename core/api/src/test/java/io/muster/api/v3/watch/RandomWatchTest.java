@@ -61,7 +61,8 @@ class RandomWatchTest {
         }
         assertTrue(events > 1000, "only " + events + " events");
         clients.forEach(client -> client.watching.stream.close());
-        member.run();
+        member.advance(Duration.ofMillis(100));
+        assertEquals(0, member.log.openViews());
         for (String metric : List.of("watcher", "slow_watcher", "pending_events", "watch_stream")) {
             assertEquals(0, member.metric(metric), metric);
         }

@@ -70,6 +70,8 @@ class SlowWatchTest {
         watching.create(key("a")).skip().stream.setReady(false);
         put(20, LARGE);
         member.compact(20);
+        member.advance(Duration.ofSeconds(31));
+        assertEquals(0, member.log.openViews());
         watching.stream.setReady(true);
         put(1, "after");
         List<WatchResponse> responses = watching.stream.drain();
