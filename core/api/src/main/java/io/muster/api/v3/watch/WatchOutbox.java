@@ -116,8 +116,7 @@ final class WatchOutbox {
         return stalled;
     }
 
-    /// Whether the client has left its responses untaken for this long. As above, a response from a view does not
-    // count.
+    /// Whether the client has taken no response for this long, unless one is being sent from a view.
     boolean hasWaited(Duration time) {
         return !items.isEmpty() && streaming.get() == 0 && clock.nanoTime() - waitingSince > time.toNanos();
     }
