@@ -1,7 +1,6 @@
 package io.muster.mvcc;
 
 import com.google.protobuf.Message;
-import io.muster.common.admission.Budget;
 import io.muster.common.os.HeapShare;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
@@ -13,6 +12,7 @@ import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.TableReader;
 import io.muster.mvcc.kv.Purger;
 import io.muster.mvcc.kv.RangeCounts;
+import io.muster.mvcc.kv.SortMemory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class MvccStore {
     private final UndoLog undo;
     private final Purger purger;
     private final RangeCounts counts = new RangeCounts();
-    private final Budget sortBytes = new Budget("its limit for sorting", HeapShare.V3_SORTS.bytes());
+    private final SortMemory sortBytes = new SortMemory(HeapShare.V3_SORTS.bytes());
     private StoredState stored;
 
     /// The number of the write that completed `stored`.

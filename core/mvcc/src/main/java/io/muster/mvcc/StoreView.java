@@ -1,7 +1,6 @@
 package io.muster.mvcc;
 
 import com.google.protobuf.Message;
-import io.muster.common.admission.Budget;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.HashKVResponse;
@@ -27,6 +26,7 @@ import io.muster.mvcc.kv.RangeChunks;
 import io.muster.mvcc.kv.RangeCounts;
 import io.muster.mvcc.kv.RangeOutlines;
 import io.muster.mvcc.kv.RangeQuery;
+import io.muster.mvcc.kv.SortMemory;
 import io.muster.mvcc.kv.Totals;
 import io.muster.mvcc.kv.Transaction;
 import io.muster.mvcc.kv.WriteOutline;
@@ -46,7 +46,7 @@ final class StoreView implements MvccView, Backend.View {
     private final StoredState stored;
     private final long purged;
     private final RangeCounts counts;
-    private final Budget sortBytes;
+    private final SortMemory sortBytes;
     private final RangeOutlines outlines;
     private final Keys keys;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -59,7 +59,7 @@ final class StoreView implements MvccView, Backend.View {
             StoredState stored,
             long purged,
             RangeCounts counts,
-            Budget sortBytes) {
+            SortMemory sortBytes) {
         this(snapshot, cached, new AtomicInteger(1), stored, purged, counts, sortBytes);
     }
 
@@ -70,7 +70,7 @@ final class StoreView implements MvccView, Backend.View {
             StoredState stored,
             long purged,
             RangeCounts counts,
-            Budget sortBytes) {
+            SortMemory sortBytes) {
         this.snapshot = snapshot;
         this.cached = cached;
         this.sharers = sharers;

@@ -19,7 +19,7 @@ public interface Parts {
     /// @param memory is asked for the heap of the part before its values are loaded; its error is returned
     Result<Next> read(ResponseMemory memory);
 
-    /// About the heap that this position takes, if that is more than a few objects and a request's keys.
+    /// About the heap that this position takes, besides a few objects.
     default long heapBytes() {
         return 0;
     }

@@ -104,5 +104,10 @@ public final class RangeChunks {
                             selection, selection.after(versions.getLast().key()), count - versions.size());
             return selection.load(versions, memory).map(part -> new Next(part, rest));
         }
+
+        @Override
+        public long heapBytes() {
+            return selection.request().getSerializedSize();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.muster.mvcc.kv;
 
-import io.muster.common.admission.Budget;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.mvcc.api.Outline;
@@ -11,11 +10,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 /// Answers the ranges of one view with responses of any size, which are read while they are sent.
 public final class RangeOutlines implements AutoCloseable {
     private final RangeCounts counts;
-    private final Budget sortBytes;
+    private final SortMemory sortBytes;
     private final Queue<SortedRange> sorts = new ConcurrentLinkedQueue<>();
 
     /// @param sortBytes the budget of all views for ranges that are not in key order
-    public RangeOutlines(RangeCounts counts, Budget sortBytes) {
+    public RangeOutlines(RangeCounts counts, SortMemory sortBytes) {
         this.counts = counts;
         this.sortBytes = sortBytes;
     }
