@@ -85,7 +85,9 @@ final class EntryApplier {
         totals = writer.keys().totals();
         freeEventBytes -= writer.eventBytes();
         puts += writer.puts();
-        if (writer.hasOmitted()) {
+        // Below cluster version 4 nothing is omitted, but a large response must be sent in parts too.
+        if (writer.hasOmitted()
+                || (result instanceof Result.Ok<Message>(Message response) && responses.isLarge(response))) {
             incomplete.add(position);
         }
         if (!writer.events().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.muster.mvcc;
 
+import com.google.protobuf.Message;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.api.V3Error;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,10 @@ final class EntryResponses implements ResponseMemory {
             return TOO_LARGE;
         }
         return current > SMALL_BYTES && kept + current > MAX_BYTES ? V3Error.TOO_MANY_REQUESTS : null;
+    }
+
+    boolean isLarge(Message response) {
+        return !omits && response.getSerializedSize() > 2 * SMALL_BYTES;
     }
 
     void endCommand(boolean succeeded) {

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.muster.common.admission.Budget;
 import io.muster.grpc.log.Identity;
 import io.muster.grpc.log.V3Command;
 import io.muster.grpc.v3.DeleteRangeResponse;
@@ -24,14 +23,18 @@ import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Parts;
 import io.muster.mvcc.api.ResponseMemory;
 import io.muster.mvcc.backend.MemoryBackend;
+import io.muster.mvcc.backend.MeteredView;
 import io.muster.mvcc.kv.Keys;
 import io.muster.mvcc.kv.RangeChunks;
 import io.muster.mvcc.kv.RangeCounts;
 import io.muster.mvcc.kv.RangeOutlines;
+import io.muster.mvcc.kv.SortMemory;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,7 +50,7 @@ class LargeResponsesTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 200_000, 100_000_000})
     void everyOrderIsTheSameWithAnyMemoryForSorting(long sortBytes) {
-        Budget budget = new Budget("sorting", sortBytes);
+        SortMemory budget = new SortMemory(sortBytes);
         try (MvccView view = driver.store.view();
                 var outlines = new RangeOutlines(new RangeCounts(), budget)) {
             Keys keys = new Keys(view.tables(), StoredState.load(view.tables()).totals());
@@ -66,6 +69,36 @@ class LargeResponsesTest {
                     }
                 }
             }
+        }
+    }
+
+    @Test
+    void stalledSortsDoNotAddPassesToAnother() {
+        RangeRequest request = range("k", "l").setSortOrder(SortOrder.DESCEND).build();
+        try (var outlines = new RangeOutlines(new RangeCounts(), new SortMemory(400_000));
+                MvccView view = driver.store.view()) {
+            long alone = work(view, outlines, request);
+            Keys keys = new Keys(view.tables(), StoredState.load(view.tables()).totals());
+            for (int i = 0; i < 4; i++) {
+                var stalled = (Outline.Listed<RangeResponse>) ok(outlines.outline(keys, request));
+                var _ = ok(stalled.parts().read(ResponseMemory.UNLIMITED));
+            }
+            assertEquals(alone, work(view, outlines, request));
+        }
+    }
+
+    @Test
+    void sortingValuesWithACommonBeginningReadsEachOnlyAFewTimes() {
+        driver.apply(IntStream.range(0, 1_000)
+                .mapToObj(i -> put("json" + i, "{".repeat(300) + i * 7919 % 1_000 + "}".repeat(300)))
+                .toArray(Message.Builder[]::new));
+        try (var outlines = new RangeOutlines(new RangeCounts(), new SortMemory(300_000));
+                MvccView view = driver.store.view()) {
+            long work = work(
+                    view,
+                    outlines,
+                    range("json", "jsoo").setSortTarget(SortTarget.VALUE).build());
+            assertTrue(work < 25_000, work + " units of work");
         }
     }
 
@@ -131,6 +164,7 @@ class LargeResponsesTest {
                 .toList();
         long index = driver.store.appliedIndex() + 1;
         Applied expected = filled().store.apply(index, Instant.EPOCH, commands);
+        assertEquals(Set.of(2, 3), expected.incomplete());
 
         Applied applied = driver.store.apply(index, Instant.EPOCH, commands, OMITTING, false);
         assertEquals(Set.of(1, 2, 3), applied.incomplete());
@@ -153,6 +187,17 @@ class LargeResponsesTest {
         var response = (DeleteRangeResponse) ok(applied.results().getFirst());
         assertEquals(33, response.getDeleted());
         assertTrue(driver.read(view -> view.complete(delete, response).size()) > 33 << 20);
+    }
+
+    private long work(MvccView view, RangeOutlines outlines, RangeRequest request) {
+        AtomicLong work = new AtomicLong();
+        Keys keys = new Keys(
+                new MeteredView(view.tables(), work::addAndGet),
+                StoredState.load(view.tables()).totals());
+        assertEquals(
+                driver.get(request.toBuilder()),
+                ok(outlines.outline(keys, request)).whole());
+        return work.get();
     }
 
     private static <A extends Message> A whole(Outline<A> outline) {

@@ -84,7 +84,7 @@ public final class PortCalls {
             long begun = durations.now();
             var _ = dispatcher.call(method, request, client).thenAccept(outcome -> {
                 durations.record(method, type, outcome instanceof Result.Ok, begun);
-                call.respond(outcome, request);
+                call.respond(outcome);
             });
         }
         return result;
@@ -137,7 +137,8 @@ public final class PortCalls {
         return new V3Error(
                 V3Error.Code.RESOURCE_EXHAUSTED,
                 "grpc: trying to send message larger than max (" + bytes + " vs. " + Integer.MAX_VALUE
-                        + "); a retry cannot help: read with a limit or with RangeStream, and watch with the option fragment");
+                        + "); a retry cannot help, and a write has been executed. Read with a limit or with RangeStream,"
+                        + " and watch with the option fragment");
     }
 
     private abstract class Open {
@@ -184,16 +185,16 @@ public final class PortCalls {
             this.pending = new AtomicReference<>(result);
         }
 
-        void respond(Result<V3Reply<A>> outcome, Message request) {
+        void respond(Result<V3Reply<A>> outcome) {
             switch (outcome) {
-                case Result.Ok<V3Reply<A>> ok -> respond(ok.value(), request);
+                case Result.Ok<V3Reply<A>> ok -> respond(ok.value());
                 case Result.Failed<V3Reply<A>> failed -> fail(failed.error());
             }
         }
 
-        private void respond(V3Reply<A> reply, Message request) {
+        private void respond(V3Reply<A> reply) {
             long size = reply.outline().size();
-            V3Error refusal = isTooLarge(size) ? tooLarge(size) : client.cover(reply.outline(), request);
+            V3Error refusal = isTooLarge(size) ? tooLarge(size) : client.cover(reply.outline());
             if (refusal != null) {
                 fail(refusal);
             }

@@ -1,6 +1,5 @@
 package io.muster.api.v3.port;
 
-import com.google.protobuf.Message;
 import io.muster.api.v3.call.V3Client;
 import io.muster.common.admission.Allowance;
 import io.muster.grpc.V2Report;
@@ -112,17 +111,16 @@ public final class RemoteClient implements V3Client, ResponseMemory {
 
     /// Reserves what is missing for a finished response. It may be that of a write, which has taken effect.
     @Nullable
-    V3Error cover(Outline<?> response, Message request) {
-        // An outline keeps the keys of its request.
+    V3Error cover(Outline<?> response) {
         long bytes = response instanceof Outline.Whole
                 ? response.size() * (viaGateway ? JSON_FACTOR : 1)
-                : response.heapBytes() + request.getSerializedSize();
+                : response.heapBytes();
         return memory.cover(bytes)
                 ? null
                 : new V3Error(
                         V3Error.Code.RESOURCE_EXHAUSTED,
-                        "the request was executed, but its response of " + response.size() + " bytes was dropped: "
-                                + memory.refusal());
+                        "the request was executed, but the member has no memory for its response of " + response.size()
+                                + " bytes; repeat it later only if it is a read");
     }
 
     @Nullable
