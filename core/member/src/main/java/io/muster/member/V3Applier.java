@@ -23,7 +23,6 @@ import io.muster.mvcc.Applied;
 import io.muster.mvcc.MvccState;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
-import io.muster.mvcc.backend.Backend;
 import io.muster.mvcc.backend.DiskFullException;
 import io.muster.storage.Snapshot;
 import io.muster.storage.SnapshotContent;
@@ -80,7 +79,8 @@ final class V3Applier {
         this.data = new V3Data(setup.machine().v3Disk(), setup.storage().v3());
         Scheduler scheduler = setup.machine().scheduler();
         this.jobs = new V3Jobs(scheduler.newLoop("v3-apply", setup.engine()::halt));
-        this.defragmenter = new V3Defragmenter(data, () -> scheduler.newLoop("v3-defragment", setup.engine()::halt));
+        this.defragmenter = new V3Defragmenter(
+                data, scheduler::nanoTime, () -> scheduler.newLoop("v3-defragment", setup.engine()::halt));
         this.lastQueued = data.state().appliedIndex();
         this.clock = new ApplyClock(scheduler::nanoTime);
         this.backlog = new ApplyBacklog(scheduler::nanoTime, clock);
@@ -237,7 +237,7 @@ final class V3Applier {
 
     /// See [V3Log#defragment].
     CompletableFuture<Result<Long>> defragment() {
-        return purged().thenCompose(_ -> defragmenter.run(Backend::reclaimSpace));
+        return purged().thenCompose(_ -> defragmenter.run());
     }
 
     /// Deletes compacted history, in small steps between the entries.

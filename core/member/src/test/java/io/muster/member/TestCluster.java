@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.muster.consensus.EngineSizes;
 import io.muster.consensus.MemberRole;
 import io.muster.host.loop.Scheduler;
@@ -82,6 +83,7 @@ public final class TestCluster implements AutoCloseable {
     private final Map<Long, List<MemberInfo>> metByJoiners = new HashMap<>();
     private final Map<Long, InetSocketAddress> addresses = new HashMap<>();
     private final Map<Long, Member> running = new HashMap<>();
+    private final Map<Long, CompositeMeterRegistry> meters = new ConcurrentHashMap<>();
     private final Set<Long> isolated = ConcurrentHashMap.newKeySet();
     private final Map<Long, FaultyDisk.Faults> faults = new ConcurrentHashMap<>();
     private final Map<Long, StatedHeap> heaps = new ConcurrentHashMap<>();
@@ -256,7 +258,18 @@ public final class TestCluster implements AutoCloseable {
 
     /// Starts a member that stays cut off if it was.
     void startAsIs(long id) {
-        running.put(id, Member.start(settings(id), machine(id), new CompositeMeterRegistry()));
+        var registry = new CompositeMeterRegistry();
+        meters.put(id, registry);
+        running.put(id, Member.start(settings(id), machine(id), registry));
+    }
+
+    /// The present value of a gauge of a member.
+    public double gauge(long id, String name) {
+        CompositeMeterRegistry registry = Objects.requireNonNull(meters.get(id));
+        if (registry.getRegistries().isEmpty()) {
+            registry.add(new SimpleMeterRegistry());
+        }
+        return registry.get(name).gauge().value();
     }
 
     public MemberSettings settings(long id) {

@@ -35,7 +35,9 @@ public interface Backend extends TableReader, AutoCloseable {
     }
 
     /// Waits for the end of the open views that may keep deleted rows on disk. The caller must have none.
-    default void awaitOpenViews() {}
+    ///
+    /// @param giveUp whether to end the wait early
+    default void awaitOpenViews(BooleanSupplier giveUp) {}
 
     /// The number of open views, for monitoring; 0 if the backend does not count them.
     default long openViews() {

@@ -193,9 +193,9 @@ final class Database implements Backend {
     }
 
     @Override
-    public void awaitOpenViews() {
+    public void awaitOpenViews(BooleanSupplier giveUp) {
         long written = guard.call(db::getLatestSequenceNumber);
-        while (guard.call(() -> hasViewBefore(written))) {
+        while (guard.call(() -> hasViewBefore(written)) && !giveUp.getAsBoolean()) {
             LockSupport.parkNanos(VIEW_POLL_NANOS);
         }
     }

@@ -147,10 +147,10 @@ final class RocksBackend implements Backend {
     }
 
     @Override
-    public void awaitOpenViews() {
+    public void awaitOpenViews(BooleanSupplier giveUp) {
         Database database = writer();
         if (database != null) {
-            database.awaitOpenViews();
+            database.awaitOpenViews(giveUp);
         }
     }
 

@@ -19,6 +19,7 @@ import io.muster.grpc.v3.LeaseTimeToLiveResponse;
 import io.muster.grpc.v3.RangeRequest;
 import io.muster.grpc.v3.RangeResponse;
 import io.muster.grpc.v3.RangeStreamResponse;
+import io.muster.member.TestCluster;
 import io.muster.mvcc.api.V3Error;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,12 +47,13 @@ class LargeKvResponsesTest {
         client = cluster.client(cluster.members().awaitLeader());
     }
 
-    // A defragmentation waits for all views that were open before it.
     @AfterEach
     void noViewStaysOpen() {
         try {
-            client.put("last", "");
-            client.call(DefragmentRequest.getDefaultInstance(), DefragmentResponse.class);
+            long id = cluster.members().awaitLeader();
+            TestCluster.eventually(
+                    "the end of all views",
+                    () -> cluster.members().gauge(id, "etcd_mvcc_db_open_read_transactions") == 0);
         } finally {
             cluster.close();
         }
@@ -91,12 +93,14 @@ class LargeKvResponsesTest {
     }
 
     @Test
-    void abandonedRangeStreamReleasesItsView() {
+    void unreadRangeStreamDoesNotHoldUpADefragmentation() {
         fill();
         try (var stream = open()) {
             stream.setReady(false);
             stream.post(ALL);
             assertTrue(stream.next().getRangeResponse().getKvsCount() < KEYS);
+            client.put("later", "");
+            client.call(DefragmentRequest.getDefaultInstance(), DefragmentResponse.class);
         }
     }
 
