@@ -29,6 +29,7 @@ import io.muster.mvcc.api.V3Error;
 import io.muster.mvcc.lease.Leases;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /// `etcdserverpb.Lease`.
 public final class V3LeaseService implements V3Service {
@@ -53,6 +54,7 @@ public final class V3LeaseService implements V3Service {
     private final Counter granted;
     private final Counter revoked;
     private final Counter renewed;
+    private final AtomicReference<CompletableFuture<?>> lastList = new AtomicReference<>(CompletableFuture.allOf());
     private volatile boolean poolIsFull;
 
     public V3LeaseService(V3Context context) {
@@ -104,10 +106,7 @@ public final class V3LeaseService implements V3Service {
                         LeaseLeasesRequest.getDefaultInstance(),
                         LeaseLeasesResponse.getDefaultInstance(),
                         Requires.USER,
-                        (_, call) -> context.readShared(
-                                call.identity(), true, shared -> new LeaseLists(context, shared.view(), call)
-                                        .all()
-                                        .map(shared::reply))));
+                        (_, call) -> list(call)));
     }
 
     @Override
@@ -201,6 +200,30 @@ public final class V3LeaseService implements V3Service {
                     ? new LeaseLists(context, view, call).withKeys(head).map(shared::reply)
                     : Result.of(V3Reply.of(head));
         });
+    }
+
+    // One list is built at a time, because sorting it takes memory for every lease.
+    private CompletableFuture<Result<V3Reply<LeaseLeasesResponse>>> list(V3Call call) {
+        return context.log()
+                .linearize()
+                .thenCompose(ready -> ready.then(_ -> {
+                    CompletableFuture<Void> built = new CompletableFuture<>();
+                    return lastList.getAndSet(built)
+                            .thenComposeAsync(
+                                    _ -> context.readShared(
+                                            call.identity(),
+                                            false,
+                                            shared -> call.client()
+                                                            .ended()
+                                                            .toCompletableFuture()
+                                                            .isDone()
+                                                    ? V3Error.CANCELLED.<V3Reply<LeaseLeasesResponse>>result()
+                                                    : new LeaseLists(context, shared.view(), call)
+                                                            .all()
+                                                            .map(shared::reply)),
+                                    context.readers())
+                            .whenComplete((_, _) -> built.complete(null));
+                }));
     }
 
     private <A extends Message> CompletableFuture<Result<A>> propose(
