@@ -30,6 +30,8 @@ final class WatchUsage {
     /// Larger events leave some memory to the others, because a stalled client keeps them.
     private static final int ORDINARY_BYTES = 256 << 10;
 
+    private static final int SMALL_BYTES = 16 << 10;
+
     final AtomicLong streams;
     final AtomicLong watches;
     final AtomicLong lagging;
@@ -66,7 +68,8 @@ final class WatchUsage {
 
     /// Whether there is memory for events whose client is ready.
     boolean maySend(long bytes) {
-        return bytes == 0 || heldBytes.get() + bytes <= maxQueuedBytes / 8 * (bytes > ORDINARY_BYTES ? 7 : 8);
+        int sixteenths = bytes > ORDINARY_BYTES ? 14 : bytes > SMALL_BYTES ? 15 : 16;
+        return bytes == 0 || heldBytes.get() + bytes <= maxQueuedBytes / 16 * sixteenths;
     }
 
     /// Whether there is memory for a response whose client is not ready. Such clients cannot take all of it.
