@@ -170,7 +170,9 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         boolean writing = mustRead && output.hasFlowControlled(stream);
         // The time for a message starts again once it has its memory.
         long steps = messages.completed() + intake.admitted();
-        return progress.isTooSlow(new Sample(awaiting, steps, messages.scanned(), writing, sent), limits.timeout());
+        boolean patient = !limits.policy().strict() && !isHalfFull(limits.responseBytes());
+        return progress.isTooSlow(
+                new Sample(awaiting, steps, messages.scanned(), writing, sent), limits.timeout(), patient);
     }
 
     @Override

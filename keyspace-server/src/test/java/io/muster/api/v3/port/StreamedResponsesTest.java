@@ -28,6 +28,8 @@ import io.muster.mvcc.api.Outline;
 import io.muster.mvcc.api.Result;
 import io.muster.testing.Eventually;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -44,6 +46,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Responses that are read while they are sent, on gRPC and the gateway.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -166,6 +170,39 @@ class StreamedResponsesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP/1.1\r\nConnection: close", "HTTP/1.0"})
+    void responseOnAClosingConnectionStatesItsEnd(String protocol) throws Exception {
+        try (Socket socket = request(port, protocol)) {
+            respond(port, LARGE);
+            String response = new String(socket.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(
+                    response.endsWith("\r\n0\r\n\r\n")
+                            || response.contains(
+                                    "Content-Length: " + print(LARGE.whole()).length()),
+                    response.substring(0, 200));
+        }
+    }
+
+    @Test
+    void readerMayPauseForSeveralClientTimeouts() throws Exception {
+        try (ScriptedPort impatient = new ScriptedPort(null, "--client-timeout=300");
+                Socket paused = request(impatient, "HTTP/1.0")) {
+            Outline<RangeResponse> beyondBuffers = NumberedKeys.range(40, 300_000);
+            respond(impatient, beyondBuffers);
+            assertEquals('H', paused.getInputStream().read());
+            // Each silent client is disconnected after at least one more timeout.
+            for (int i = 0; i < 4; i++) {
+                try (Socket silent = new Socket(
+                        InetAddress.getLoopbackAddress(), impatient.uri("").getPort())) {
+                    var _ = silent.getInputStream().readAllBytes();
+                }
+            }
+            assertTrue(
+                    new String(paused.getInputStream().readAllBytes(), UTF_8).endsWith(print(beyondBuffers.whole())));
+        }
+    }
+
     @Test
     void messageBeyondProtobufsLimitIsRefusedForGood() throws Exception {
         Future<RangeResponse> grpc = KVGrpc.newFutureStub(channel).range(RANGE);
@@ -203,6 +240,14 @@ class StreamedResponsesTest {
                         .POST(HttpRequest.BodyPublishers.ofString("{}"))
                         .build(),
                 HttpResponse.BodyHandlers.ofString(UTF_8));
+    }
+
+    private static Socket request(ScriptedPort to, String protocol) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), to.uri("").getPort());
+        socket.getOutputStream()
+                .write(("POST /v3/kv/range " + protocol + "\r\nHost: localhost\r\nContent-Length: 2\r\n\r\n{}")
+                        .getBytes(UTF_8));
+        return socket;
     }
 
     private static ClientCall<RangeRequest, RangeResponse> unread(

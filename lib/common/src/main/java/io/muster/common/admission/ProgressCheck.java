@@ -7,6 +7,8 @@ import java.time.Duration;
 public final class ProgressCheck {
 
     private static final long BYTES_PER_SECOND_MIN = 100;
+    // Socket buffers and HTTP/2 windows hide the progress of a slow reader for megabytes.
+    private static final int PATIENT_SAMPLES = 20;
 
     /// What the server is waiting to receive.
     public enum Awaiting {
@@ -25,11 +27,19 @@ public final class ProgressCheck {
     public record Sample(Awaiting awaiting, long requests, long received, boolean writing, long sent) {}
 
     private Sample last = new Sample(Awaiting.NOTHING, 0, 0, false, 0);
+    private int unreadSamples;
 
     /// Whether the client has been too slow since the previous sample.
     ///
     /// @param elapsed the time since the previous sample
     public boolean isTooSlow(Sample now, Duration elapsed) {
+        return isTooSlow(now, elapsed, false);
+    }
+
+    /// The same for a response that may cost little while it waits.
+    ///
+    /// @param patient whether the client may take many samples to read more of it
+    public boolean isTooSlow(Sample now, Duration elapsed, boolean patient) {
         Sample before = last;
         last = now;
         long least = BYTES_PER_SECOND_MIN * elapsed.toMillis() / 1_000;
@@ -41,6 +51,7 @@ public final class ProgressCheck {
                     case NOTHING -> true;
                 };
         boolean reads = !now.writing || !before.writing || now.sent - before.sent >= least;
-        return !sends || !reads;
+        unreadSamples = reads ? 0 : unreadSamples + 1;
+        return !sends || unreadSamples >= (patient ? PATIENT_SAMPLES : 1);
     }
 }

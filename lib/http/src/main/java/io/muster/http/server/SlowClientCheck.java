@@ -10,6 +10,7 @@ import org.eclipse.jetty.http.HttpParser;
 import org.eclipse.jetty.io.AbstractEndPoint;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.Request;
 
 /// Disconnects a connector's clients that fail their [ProgressCheck].
 public final class SlowClientCheck {
@@ -47,12 +48,27 @@ public final class SlowClientCheck {
         for (EndPoint endPoint : connector.getConnectedEndPoints()) {
             ProgressCheck check = checks.computeIfAbsent(
                     endPoint, _ -> before.containsKey(endPoint) ? before.get(endPoint) : new ProgressCheck());
-            if (check.isTooSlow(sample(endPoint), usage.patience())) {
+            if (check.isTooSlow(sample(endPoint), usage.patience(), isPatientWith(endPoint))) {
                 usage.clientWasTooSlow();
                 endPoint.close();
             }
         }
         schedule();
+    }
+
+    // A v3 response holds little while it waits. A member's connections without HTTP/1.1 are those of gRPC.
+    private boolean isPatientWith(EndPoint endPoint) {
+        VerbatimConnection http = VerbatimConnection.on(endPoint);
+        return (http == null ? usage.v3Requests.waits() : http.maySendSlowly)
+                && usage.responseBytes.used() <= usage.responseBytes.most() / 2;
+    }
+
+    /// Gives the client of a request longer to read its response, while memory for responses is plenty.
+    public static void allowSlowReading(Request request) {
+        if (request.getConnectionMetaData().getConnection() instanceof VerbatimConnection http) {
+            http.maySendSlowly = true;
+            Request.addCompletionListener(request, _ -> http.maySendSlowly = false);
+        }
     }
 
     private static Sample sample(EndPoint endPoint) {

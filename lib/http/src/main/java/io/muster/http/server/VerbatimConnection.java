@@ -28,6 +28,9 @@ sealed class VerbatimConnection extends HttpConnection permits Http2Requests.Str
     private static final int PARSED_CHARS_MAX = 8 << 10;
     private static final Duration SURPLUS_IDLE_MAX = Duration.ofSeconds(1);
 
+    /// See [SlowClientCheck#allowSlowReading].
+    volatile boolean maySendSlowly;
+
     /// How a connection counts towards the limit.
     private enum Place {
         NONE,

@@ -9,6 +9,7 @@ import io.muster.http.server.PlainText;
 import io.muster.http.server.Rejection;
 import io.muster.http.server.RouteHandler;
 import io.muster.http.server.Routes;
+import io.muster.http.server.SlowClientCheck;
 import io.muster.http.server.WebSocket;
 
 /// The routes of the gateway. Adding them loads no protobuf class.
@@ -30,6 +31,7 @@ public final class GatewayRoutes implements RouteHandler {
     @Override
     public void serve(Exchange exchange) {
         String method = GatewayPaths.method(exchange.path());
+        SlowClientCheck.allowSlowReading(exchange.request());
         if (method == null) {
             PlainText.send(404, "Not Found\n", exchange.response(), exchange.callback());
         } else if (exchange.request().getMethod().equals("POST")) {

@@ -42,21 +42,25 @@ final class JsonResponses {
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
     }
 
-    /// Sends the whole response to a unary call. One that is read while it is sent has no `Content-Length`.
+    /// Sends the whole response to a unary call. It has a length or chunks, so that a client notices a cut.
     ///
     /// @throws IOException also if it has begun and cannot be completed, so that it does not look complete
     void respond(ResponseText text) throws IOException {
         try {
             long length = Long.MAX_VALUE;
-            if (text.isInMemory()) {
+            if (text.isInMemory() || !chunked) {
                 length = text.length();
                 response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
+            } else {
+                // With `Connection: close`, Jetty would mark the end only by closing.
+                response.getHeaders().put(HttpHeader.TRANSFER_ENCODING, "chunked");
             }
             text.writeTo((slice, _, last) -> Content.Sink.write(response, last, slice), length);
         } catch (ResponseText.Unreadable e) {
             if (response.isCommitted()) {
                 throw e;
             }
+            response.getHeaders().remove(HttpHeader.CONTENT_LENGTH);
             respond(e.error);
         }
     }
