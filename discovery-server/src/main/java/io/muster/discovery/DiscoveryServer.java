@@ -2,7 +2,7 @@ package io.muster.discovery;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
-import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.os.HeapShare;
 import io.muster.common.tls.TlsFiles;
 import io.muster.discovery.backend.Backend;
@@ -227,7 +227,7 @@ public final class DiscoveryServer implements AutoCloseable {
                         callBytes,
                         metrics.meters()),
                 usage.bodyBytes,
-                new RequestMemory(usage.bodyBytes, Duration.ZERO),
+                RequestStages.strict(usage.bodyBytes),
                 usage.responseBytes,
                 edge.port().patience(),
                 usage::clientWasTooSlow,

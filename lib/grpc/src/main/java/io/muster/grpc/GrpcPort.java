@@ -1,7 +1,7 @@
 package io.muster.grpc;
 
 import io.muster.common.admission.Budget;
-import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.net.RequestStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +44,7 @@ public final class GrpcPort implements AutoCloseable {
             int calls,
             Budget callBytes,
             Budget bodyBytes,
-            RequestMemory requests,
+            RequestStages requests,
             Budget responseBytes,
             Duration timeout,
             Runnable onTimeout,

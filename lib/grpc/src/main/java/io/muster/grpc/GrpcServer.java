@@ -46,8 +46,7 @@ record GrpcServer(Server server, EventLoopGroup loops, HandOver door) {
                 .maxConcurrentCallsPerConnection(limits.calls())
                 .maxInboundMetadataSize(limits.headerBytes())
                 .maxInboundMessageSize(limits.messageBytes())
-                .flowControlWindow(
-                        limits.requests().waits() ? ReceiveWindows.FIRST_BYTES : ReceiveWindows.STREAM_BYTES);
+                .flowControlWindow(ReceiveWindows.STREAM_BYTES);
         if (policy.strict()) {
             builder.maxRstFramesPerWindow(RESETS_MAX, RESETS_SECONDS);
         }

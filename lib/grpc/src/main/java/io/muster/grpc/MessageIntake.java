@@ -3,7 +3,9 @@ package io.muster.grpc;
 import com.google.protobuf.MessageLite;
 import io.grpc.ServerCall;
 import io.muster.common.admission.Allowance;
+import io.muster.common.admission.ProgressCheck.Awaiting;
 import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.admission.Shortage;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -14,16 +16,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Lets gRPC read each message of a call once it has its memory. Until then gRPC consumes nothing, so the stream's
-/// window stops the client. For the connection's thread.
+/// Takes each message of a call through the [RequestStages]. Its frames wait in gRPC's deframer, which may read them
+/// only once the message is complete and has room on the heap. Until the message has its memory of arrival, the
+/// stream's window stops the client. For the connection's thread.
 final class MessageIntake implements AutoCloseable {
     // The best ratio of the deflate format.
     private static final int INFLATION_MAX = 1032;
 
     private static final int DECLARED_BYTES = 64;
+    private static final int PREFIX_BYTES = 5;
+
+    private static final Shortage BLOCKING = new Shortage(
+            "this server has no memory for the request yet, and other requests of its connection stand still behind it;"
+                    + " try again later or use another server",
+            true);
 
     private final Transport transport;
-    private final RequestMemory memory;
+    private final RequestStages memory;
     private final int messageBytes;
     private final boolean unary;
     private final FrameScanner messages = FrameScanner.ofMessages(this::declared);
@@ -34,9 +43,11 @@ final class MessageIntake implements AutoCloseable {
     // The call, while it wants a message that gRPC may not read yet.
     private @Nullable ServerCall<?, ?> asking;
 
-    // Of the next message, until it is served.
+    // The next message, until it is on the heap.
+    private @Nullable Arrival arrival;
+
+    // The heap of the next message, until it is served.
     private RequestMemory.@Nullable Claim claim;
-    private long reservedBytes;
     private long admitted;
     private boolean ended;
     private boolean closed;
@@ -49,14 +60,44 @@ final class MessageIntake implements AutoCloseable {
         /// Lets the client send this many more bytes at once.
         void expect(int bytes);
 
+        /// Rejects the calls of this connection that are held back; false if there are none.
+        boolean rejectHeldBack();
+
         /// Reports that gRPC may have read frames that had waited.
         void resumed();
 
         void refuse(Refusal refusal);
     }
 
+    /// A message whose prefix has arrived.
+    ///
     /// @param start the offset of its first byte in the stream
-    private record Declared(long index, long start, long length, boolean compressed) {}
+    private record Declared(long index, long start, long length, boolean compressed) {
+        long end() {
+            return start + PREFIX_BYTES + length;
+        }
+    }
+
+    private enum Stage {
+        QUEUED,
+        ARRIVING,
+        ARRIVED
+    }
+
+    private static final class Arrival {
+        final Declared message;
+        final RequestMemory.Claim claim;
+        Stage stage = Stage.QUEUED;
+
+        // How often the message got more time, and the offset that it must reach to get more again.
+        int extensions;
+        long extensibleAt;
+
+        Arrival(Declared message, RequestMemory.Claim claim) {
+            this.message = message;
+            this.claim = claim;
+        }
+    }
 
     MessageIntake(Transport transport, GrpcPort.Limits limits, boolean unary) {
         this.transport = transport;
@@ -80,15 +121,48 @@ final class MessageIntake implements AutoCloseable {
     /// @param last whether the frame ends the request
     void received(int bytes, boolean last) {
         ended |= last;
-        if (claim != null) {
-            claim.received(bytes);
+        if (arrival != null && arrival.stage == Stage.ARRIVING) {
+            arrival.claim.received(bytes);
+            proceed(arrival);
+        } else {
+            advance();
         }
-        advance();
     }
 
-    /// Whether the call waits for the beginning of a message, and not for memory.
+    /// Whether the call waits for its client, and not for memory.
     boolean awaitsClient() {
-        return asking != null && claim == null;
+        return asking != null && (arrival == null || arrival.stage == Stage.ARRIVING);
+    }
+
+    /// What the client timeout applies to. A large message may take long, like a body, as long as it advances.
+    Awaiting awaited() {
+        return hasArrival() ? Awaiting.BODY : Awaiting.HEAD;
+    }
+
+    /// Whether the next message has its memory of arrival.
+    boolean hasArrival() {
+        return arrival != null && arrival.stage != Stage.QUEUED;
+    }
+
+    /// Whether that memory covers the frame that was scanned last, which then belongs outside the heap.
+    boolean coversFrame() {
+        return arrival != null && hasArrival() && messages.scanned() <= arrival.message.end();
+    }
+
+    /// Whether the client may not send the rest of the next message yet.
+    boolean isHeldBack() {
+        return !closed && arrival != null && !hasArrival() && messages.scanned() < arrival.message.end();
+    }
+
+    /// Ends the call if it is held back, and gives it more time if it is arriving.
+    void unblockConnection() {
+        if (isHeldBack()) {
+            transport.refuse(refusal(BLOCKING));
+        } else if (arrival != null && arrival.stage == Stage.ARRIVING && messages.scanned() >= arrival.extensibleAt) {
+            arrival.extensions++;
+            arrival.extensibleAt = messages.scanned() + ReceiveWindows.STREAM_BYTES;
+            watch(arrival);
+        }
     }
 
     /// The number of messages that gRPC may read.
@@ -96,9 +170,9 @@ final class MessageIntake implements AutoCloseable {
         return admitted;
     }
 
-    /// What remains to be counted of frames of this size, beside the memory of the next message.
-    long unreserved(long frameBytes) {
-        return Math.max(0, frameBytes - reservedBytes) + (long) ahead.size() * DECLARED_BYTES;
+    /// The memory of the notes on further messages.
+    long heapBytes() {
+        return (long) ahead.size() * DECLARED_BYTES;
     }
 
     /// Parses a message once that has its memory too, which it keeps until the server's stage completes.
@@ -106,12 +180,12 @@ final class MessageIntake implements AutoCloseable {
     /// @return completes with that stage, and with false if the message is not served
     <Q extends MessageLite> CompletionStage<Boolean> serve(
             EncodedRequest<Q> encoded, Function<Q, CompletionStage<?>> server, Consumer<Refusal> refuse) {
-        RequestMemory.Claim held = claim == null ? memory.claim() : claim;
+        releaseArrival();
+        RequestMemory.Claim held = claim == null ? memory.heap().claim() : claim;
         claim = held;
         CompletableFuture<Boolean> served = new CompletableFuture<>();
         whenResized(held.resize(encoded.heapBytes()), shortage -> {
             claim = null;
-            reservedBytes = 0;
             Q message = closed || shortage.isPresent() ? null : encoded.parse();
             if (message == null) {
                 held.close();
@@ -131,6 +205,7 @@ final class MessageIntake implements AutoCloseable {
     public void close() {
         closed = true;
         asking = null;
+        releaseArrival();
         if (claim != null) {
             claim.close();
         }
@@ -164,7 +239,7 @@ final class MessageIntake implements AutoCloseable {
     }
 
     private void advance() {
-        if (closed || !awaitsClient()) {
+        if (closed || asking == null || arrival != null) {
             return;
         }
         Declared next = ahead.peek();
@@ -182,30 +257,59 @@ final class MessageIntake implements AutoCloseable {
     }
 
     private void reserve(Declared message) {
-        RequestMemory.Claim wanted = memory.claim();
-        claim = wanted;
-        var turn = message.compressed()
-                ? wanted.resizeForAtMost(Math.min(messageBytes, message.length() * INFLATION_MAX))
-                : wanted.resize(message.length());
+        Arrival next = new Arrival(message, memory.arrival().claim());
+        arrival = next;
+        whenGranted(memory.reserve(next.claim, message.length()), () -> {
+            next.stage = Stage.ARRIVING;
+            watch(next);
+            proceed(next);
+        });
+    }
+
+    private void watch(Arrival next) {
+        int extensions = next.extensions;
+        next.claim.arriving(slow -> transport.schedule(() -> {
+            boolean current = !closed && next.stage == Stage.ARRIVING && next.extensions == extensions;
+            if (current && (messages.scanned() < next.extensibleAt || !transport.rejectHeldBack())) {
+                transport.refuse(refusal(slow));
+            }
+        }));
+    }
+
+    private void proceed(Arrival next) {
+        Declared message = next.message;
+        long missing = message.end() - messages.scanned();
+        // A unary call is served only when its client has ended the request.
+        if (!ended && (missing > 0 || unary)) {
+            transport.expect((int) Math.max(0, missing));
+            return;
+        }
+        next.stage = Stage.ARRIVED;
+        next.claim.arrived();
+        if (missing > 0) {
+            admit(); // gRPC reports the truncated message
+            return;
+        }
+        claim = memory.heap().claim();
+        whenGranted(
+                message.compressed()
+                        ? claim.resizeForAtMost(Math.min(messageBytes, message.length() * INFLATION_MAX))
+                        : claim.resize(message.length()),
+                this::admit);
+    }
+
+    private void releaseArrival() {
+        if (arrival != null) {
+            arrival.claim.close();
+            arrival = null;
+        }
+    }
+
+    private void whenGranted(CompletableFuture<Optional<Shortage>> turn, Runnable then) {
         whenResized(turn, shortage -> {
-            if (closed) {
-                return;
+            if (!closed) {
+                shortage.map(this::refusal).ifPresentOrElse(transport::refuse, then);
             }
-            if (shortage.isPresent()) {
-                transport.refuse(refusal(shortage.get()));
-                return;
-            }
-            // With the overhead of frames of an ordinary size.
-            reservedBytes = message.length() + message.length() / 64;
-            if (messages.completed() == message.index()) {
-                transport.expect((int) message.length());
-            }
-            wanted.arriving(slow -> transport.schedule(() -> {
-                if (wanted.equals(claim) && !closed) {
-                    transport.refuse(refusal(slow));
-                }
-            }));
-            admit();
         });
     }
 

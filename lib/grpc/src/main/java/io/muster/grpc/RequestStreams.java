@@ -150,11 +150,6 @@ final class RequestStreams extends Http2FrameListenerDecorator {
         }
 
         @Override
-        public void expect(int bytes) {
-            calls.writer().schedule(() -> calls.windows().expect(stream, bytes));
-        }
-
-        @Override
         public void reset() {
             calls.writer().schedule(() -> {
                 if (isWritable()) {

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +31,9 @@ final class StreamGuard extends Http2FrameListenerDecorator {
 
     // Time for a client to close its side of a call that the server has ended.
     private static final int LINGER_SECONDS = 1;
+
+    // Time for the status of a rejected call, which may follow a pause.
+    private static final int STATUS_SECONDS = 5;
 
     private final Http2ConnectionHandler http2;
     private final ChannelHandlerContext context;
@@ -118,13 +122,10 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             if (!enter(methods.mayWait(path))) {
                 throw rejected(id, overBudget(unary, limits.callBytes()));
             }
-            StreamUsage usage = new StreamUsage(http2.connection(), id, unary, limits, writer, windows);
+            StreamUsage usage = new StreamUsage(http2.connection(), id, unary, limits, this);
             streams.put(id, usage);
             if (!usage.admit(headers)) {
                 throw rejected(id, overBudget(unary, limits.bodyBytes()));
-            }
-            if (!unary && !last && limits.requests().waits()) {
-                windows.widen(http2.connection().stream(id));
             }
         }
         super.onHeadersRead(ctx, id, headers, dependency, weight, exclusive, padding, last);
@@ -138,11 +139,12 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             throw Http2Exception.streamError(id, Http2Error.REFUSED_STREAM, "the call was rejected");
         }
         if (!usage.isRefused()) {
-            usage.count(data);
+            usage.scan(data);
             if (usage.longestMessage() > limits.messageBytes()) {
                 usage.refuse(Refusal.tooLarge(usage.longestMessage(), limits.messageBytes()));
             } else {
                 usage.intake().received(data.readableBytes(), last);
+                usage.count(data);
                 if (!usage.isRefused() && !usage.isCovered()) {
                     usage.refuse(overBudget(usage.isUnary(), limits.bodyBytes()));
                 }
@@ -153,7 +155,11 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             return data.readableBytes() + padding;
         }
         // A slice of one byte would keep the whole read buffer in memory.
-        ByteBuf copy = Unpooled.copiedBuffer(data);
+        ByteBuf copy = usage.intake().coversFrame()
+                ? ctx.alloc()
+                        .directBuffer(data.readableBytes())
+                        .writeBytes(data, data.readerIndex(), data.readableBytes())
+                : Unpooled.copiedBuffer(data);
         try {
             return super.onDataRead(ctx, id, copy, padding, last);
         } finally {
@@ -173,10 +179,28 @@ final class StreamGuard extends Http2FrameListenerDecorator {
         super.onWindowUpdateRead(ctx, id, increment);
     }
 
-    @Override
-    public void onSettingsAckRead(ChannelHandlerContext ctx) throws Http2Exception {
-        windows.settingsApplied();
-        super.onSettingsAckRead(ctx);
+    /// Rejects the calls that are held back, and gives the arriving ones more time. A proxy with small buffers sends
+    /// nothing on a connection while one of its streams is held back.
+    ///
+    /// @return whether there were any
+    boolean rejectHeldBack() {
+        List<MessageIntake> all =
+                streams.values().stream().map(StreamUsage::intake).toList();
+        if (all.stream().noneMatch(MessageIntake::isHeldBack)) {
+            return false;
+        }
+        all.forEach(MessageIntake::unblockConnection);
+        return true;
+    }
+
+    /// Resets a rejected stream unless it ends soon. Its status may wait behind responses that nobody reads.
+    void resetSoon(int id) {
+        Runnable reset = () -> {
+            if (streams.containsKey(id)) {
+                http2.onError(context, false, Http2Exception.streamError(id, Http2Error.INTERNAL_ERROR, "rejected"));
+            }
+        };
+        var _ = context.executor().schedule(reset, STATUS_SECONDS, TimeUnit.SECONDS);
     }
 
     /// Resets the streams of slow clients. Call once per client timeout.

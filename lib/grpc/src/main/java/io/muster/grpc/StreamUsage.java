@@ -24,8 +24,7 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     private final Http2Stream stream;
     private final boolean unary;
     private final Allowance input;
-    private final StreamWriter writer;
-    private final ReceiveWindows windows;
+    private final StreamGuard guard;
     private final MessageIntake intake;
     private final FrameScanner messages;
     private final ProgressCheck progress = new ProgressCheck();
@@ -33,6 +32,7 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     private long headerBytes;
     private long frameBytes;
     private long incompleteBytes;
+    private long boundary;
     private long granted;
     private Calls.@Nullable Working call;
     private boolean refused;
@@ -41,19 +41,12 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     private record Frames(long end, long bytes) {}
 
     /// @param unary whether the request is complete only when the client ends it
-    StreamUsage(
-            Http2Connection connection,
-            int id,
-            boolean unary,
-            GrpcPort.Limits limits,
-            StreamWriter writer,
-            ReceiveWindows windows) {
+    StreamUsage(Http2Connection connection, int id, boolean unary, GrpcPort.Limits limits, StreamGuard guard) {
         this.connection = connection;
         this.stream = connection.stream(id);
         this.unary = unary;
         this.input = new Allowance(limits.bodyBytes());
-        this.writer = writer;
-        this.windows = windows;
+        this.guard = guard;
         this.intake = new MessageIntake(this, limits, unary);
         this.messages = intake.messages();
     }
@@ -70,16 +63,20 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         return isCovered();
     }
 
-    /// Whether the budget has room for the input that no message has reserved.
+    /// Whether the budget has room for the input that is on the heap.
     boolean isCovered() {
-        return input.cover(unreservedBytes());
+        return input.cover(heapBytes());
     }
 
-    /// Counts a DATA frame until gRPC has read every message in it.
-    void count(ByteBuf data) {
-        long bytes = (long) data.readableBytes() + OVERHEAD_BYTES;
-        long boundary = messages.boundary();
+    /// Finds the messages in a DATA frame.
+    void scan(ByteBuf data) {
+        boundary = messages.boundary();
         messages.scan(data);
+    }
+
+    /// Counts the frame that was scanned last, until gRPC has read every message in it.
+    void count(ByteBuf data) {
+        long bytes = OVERHEAD_BYTES + (intake.coversFrame() ? 0L : data.readableBytes());
         frameBytes += bytes;
         if (!messages.isWithinFrame()) {
             unread.add(new Frames(messages.boundary(), incompleteBytes + bytes));
@@ -94,13 +91,19 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
 
     @Override
     public void schedule(Runnable task) {
-        writer.schedule(task);
+        guard.writer().schedule(task);
     }
 
     @Override
     public void expect(int bytes) {
-        windows.expect(stream, bytes);
-        writer.schedule(() -> {}); // flushes
+        if (guard.windows().expect(stream, bytes)) {
+            schedule(() -> {}); // flushes
+        }
+    }
+
+    @Override
+    public boolean rejectHeldBack() {
+        return guard.rejectHeldBack();
     }
 
     @Override
@@ -117,6 +120,10 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     /// Ends the call with a status. One that nobody serves is ending already.
     @Override
     public void refuse(Refusal refusal) {
+        if (!refused && intake.hasArrival()) {
+            // gRPC keeps the frames until the stream ends, but they count no longer.
+            guard.resetSoon(stream.id());
+        }
         refused = true;
         intake.close();
         if (call != null) {
@@ -146,7 +153,7 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
                 frameBytes -= unread.remove().bytes();
             }
         }
-        long surplus = input.held() - unreservedBytes();
+        long surplus = input.held() - heapBytes();
         if (surplus > 0) {
             input.shrink(surplus);
         }
@@ -161,14 +168,13 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
     boolean isTooSlow(GrpcPort.Limits limits) {
         Http2RemoteFlowController output = connection.remote().flowController();
         long sent = output.initialWindowSize() + granted - output.windowSize(stream);
-        Awaiting awaiting = awaitsClient(limits.policy().strict()) ? Awaiting.HEAD : Awaiting.NOTHING;
+        Awaiting awaiting = awaitsClient(limits.policy().strict()) ? intake.awaited() : Awaiting.NOTHING;
         // A client that takes its events slowly opens the window only now and then.
         boolean mustRead = unary
                 || limits.policy().strict()
                 || (call != null && call.mustRead())
                 || isHalfFull(limits.responseBytes());
         boolean writing = mustRead && output.hasFlowControlled(stream);
-        // The time for a message starts again once it has its memory.
         long steps = messages.completed() + intake.admitted();
         boolean patient = !limits.policy().strict() && !isHalfFull(limits.responseBytes());
         return progress.isTooSlow(
@@ -181,8 +187,8 @@ final class StreamUsage implements MessageIntake.Transport, AutoCloseable {
         input.close();
     }
 
-    private long unreservedBytes() {
-        return headerBytes + intake.unreserved(frameBytes);
+    private long heapBytes() {
+        return headerBytes + frameBytes + intake.heapBytes();
     }
 
     // While the server has not read what arrived, the client may be waiting for its window.

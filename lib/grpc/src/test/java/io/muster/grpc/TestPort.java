@@ -3,7 +3,7 @@ package io.muster.grpc;
 import com.google.protobuf.BytesValue;
 import io.muster.common.admission.Audience;
 import io.muster.common.admission.Budget;
-import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.net.RequestStream;
 import io.muster.keyspace.fixture.TestAuthority;
 import io.muster.testing.Eventually;
@@ -50,6 +50,7 @@ final class TestPort implements AutoCloseable {
     private final Server jetty = new Server();
     private final BlockingQueue<Served> streams = new LinkedBlockingQueue<>();
     private final GrpcPort.Limits limits;
+    private final Budget arrivingBytes;
     private final Budget requestBytes;
     private final GrpcPort grpc;
     private final ServerConnector connector;
@@ -87,6 +88,7 @@ final class TestPort implements AutoCloseable {
             throws Exception {
         Budget responseBytes = new Budget("responses", budgetBytes);
         Budget bodyBytes = new Budget("bodies", budgetBytes);
+        arrivingBytes = new Budget("arrivals", 4 * budgetBytes);
         requestBytes = policy.strict() ? bodyBytes : new Budget("requests", budgetBytes);
         limits = new GrpcPort.Limits(
                 8 << 10,
@@ -94,7 +96,9 @@ final class TestPort implements AutoCloseable {
                 1000,
                 new Budget("calls", budgetBytes),
                 bodyBytes,
-                new RequestMemory(requestBytes, policy.strict() ? Duration.ZERO : timeout),
+                policy.strict()
+                        ? RequestStages.strict(requestBytes)
+                        : RequestStages.waiting(arrivingBytes, requestBytes, timeout),
                 responseBytes,
                 timeout,
                 () -> {},
@@ -149,7 +153,8 @@ final class TestPort implements AutoCloseable {
     }
 
     void awaitEmptyBudgets() {
-        for (Budget budget : List.of(limits.callBytes(), limits.bodyBytes(), requestBytes, limits.responseBytes())) {
+        for (Budget budget :
+                List.of(limits.callBytes(), limits.bodyBytes(), arrivingBytes, requestBytes, limits.responseBytes())) {
             await("release of " + budget.refusal(), () -> budget.used() == 0);
         }
     }

@@ -120,7 +120,12 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
 
     public void awaitEmptyBudgets() {
         for (String limit : List.of(
-                "grpc-call-bytes", "v3-body-bytes", "waiting-input-bytes", "response-bytes", "large-response-bytes")) {
+                "grpc-call-bytes",
+                "arriving-request-bytes",
+                "v3-body-bytes",
+                "waiting-input-bytes",
+                "response-bytes",
+                "large-response-bytes")) {
             awaitMetric("muster_limit_used{limit=\"" + limit + "\"} 0.0");
         }
     }

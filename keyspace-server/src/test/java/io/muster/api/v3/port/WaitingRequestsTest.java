@@ -13,6 +13,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.muster.api.v3.port.ScriptedPort.Call;
+import io.muster.common.os.HeapShare;
 import io.muster.grpc.v3.KVGrpc;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
@@ -20,7 +21,9 @@ import io.muster.grpc.v3.WatchCreateRequest;
 import io.muster.grpc.v3.WatchGrpc;
 import io.muster.grpc.v3.WatchRequest;
 import io.muster.grpc.v3.WatchResponse;
+import io.muster.testing.Eventually;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
@@ -31,6 +34,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +55,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WaitingRequestsTest {
     // Only one of these fits at a time.
     private static final int LARGE = 400_000;
+
+    private static final String POST = "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\n";
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -93,9 +99,8 @@ class WaitingRequestsTest {
         Stream.generate(() -> put(transport, LARGE)).limit(4).forEach(puts::add);
         port.awaitWaiting(4);
 
-        // Small enough for one WebSocket frame. Requests of unknown length wait like large ones.
         for (int size : new int[] {1, 8_000}) {
-            puts.add(put(transport == Transport.CHUNKED ? Transport.JSON : transport, size));
+            puts.add(put(transport, size));
             respond(port.nextCall(), size);
         }
         respond(first, LARGE);
@@ -107,7 +112,7 @@ class WaitingRequestsTest {
         List<Future<?>> puts = new ArrayList<>();
         Stream.generate(() -> put(Transport.GRPC, 20_000)).limit(2_000).forEach(puts::add);
         port.awaitWaiting(2_000 - 49);
-        assertTrue(port.used("waiting-input-bytes") < 2_000 * 9_000);
+        assertTrue(port.used("waiting-input-bytes") < 2_000 * 1_000);
         serve(2_000, 20_000, puts);
     }
 
@@ -153,18 +158,64 @@ class WaitingRequestsTest {
     }
 
     @Test
-    void stalledClientLosesItsMemoryToOneThatWaits() throws Exception {
-        try (Socket stalled =
-                new Socket(InetAddress.getLoopbackAddress(), port.uri("").getPort())) {
-            stalled.setSoTimeout(TIMEOUT_SECONDS * 1000);
-            String head = "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nContent-Length: 700000\r\n\r\n";
-            stalled.getOutputStream().write((head + " ".repeat(10_000)).getBytes(US_ASCII));
-            port.awaitMetric("muster_limit_used{limit=\"v3-body-bytes\"} 700000.0");
+    void incompleteBodiesAndMessagesHoldNoHeap() throws Exception {
+        String upgrade = "GET /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
+                + "Sec-WebSocket-Key: a2V5\r\nSec-WebSocket-Version: 13\r\n\r\n";
+        try (Socket _ = stall(POST + "Content-Length: 819200\r\n\r\n");
+                Socket webSocket = connect()) {
+            webSocket.getOutputStream().write(upgrade.getBytes(US_ASCII));
+            assertEquals('H', webSocket.getInputStream().read());
+            // A text frame of 819,200 bytes.
+            webSocket.getOutputStream().write(HexFormat.of().parseHex("81ff00000000000c8000"));
+            webSocket.getOutputStream().write(new byte[10_000]);
+            port.awaitMetric("muster_limit_used{limit=\"arriving-request-bytes\"} 1638400.0");
 
+            assertEquals(0, port.used("v3-body-bytes"));
             serve(1, LARGE, List.of(put(Transport.GRPC, LARGE)));
-            String response = new String(stalled.getInputStream().readAllBytes(), US_ASCII);
-            assertTrue(response.matches("(?s)HTTP/1.1 503.*arrived too slowly.*try again later.*"), response);
         }
+    }
+
+    @Test
+    void inAFloodStalledClientsLoseTheirMemory() throws Exception {
+        // A chunked body reserves the largest size.
+        long fitting = HeapShare.ARRIVING_REQUESTS.bytes() / 8 * 7 / (4 << 20);
+        List<Socket> stalled = new ArrayList<>();
+        try {
+            for (long i = 1; i <= fitting; i++) {
+                stalled.add(stall(POST + "Transfer-Encoding: chunked\r\n\r\nfffff\r\n"));
+            }
+            Eventually.await("the flood", () -> port.used("arriving-request-bytes") == fitting * (4 << 20));
+            serve(1, LARGE, List.of(put(Transport.CHUNKED, LARGE)));
+
+            List<Socket> answered = new ArrayList<>();
+            Eventually.await("a rejection", () -> {
+                for (Socket socket : stalled) {
+                    if (socket.getInputStream().available() > 0) {
+                        return answered.add(socket);
+                    }
+                }
+                return false;
+            });
+            String response = new String(answered.getFirst().getInputStream().readAllBytes(), US_ASCII);
+            assertTrue(response.matches("(?s)HTTP/1.1 503.*arrived too slowly.*try again later.*"), response);
+        } finally {
+            for (Socket socket : stalled) {
+                socket.close();
+            }
+        }
+    }
+
+    private Socket connect() throws IOException {
+        Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), port.uri("").getPort());
+        socket.setSoTimeout(TIMEOUT_SECONDS * 1000);
+        return socket;
+    }
+
+    private Socket stall(String head) throws IOException {
+        Socket socket = connect();
+        socket.getOutputStream().write((head + " ".repeat(10_000)).getBytes(US_ASCII));
+        return socket;
     }
 
     private void serve(int count, int size, List<Future<?>> puts) throws Exception {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The memory of requests, which wait for it before their transport reads them. Thread-safe.
+/// The memory of one of the [RequestStages], and the requests that wait for it. Thread-safe.
 ///
 /// A request gets its whole declared size at once, so partial requests cannot block each other. Small and large
 /// requests have separate queues, and each kind leaves a part of the budget to the other. When a queue stands still,
@@ -30,6 +30,7 @@ public final class RequestMemory {
             CompletableFuture.completedFuture(Optional.empty());
 
     private final Budget budget;
+    private final long smallPart;
     private final long patienceTicks;
     private final Executor afterTick;
 
@@ -49,16 +50,21 @@ public final class RequestMemory {
         long movedTick;
     }
 
+    /// Memory that nobody holds yet.
+    ///
+    /// @param parts large requests leave one of this many parts of the budget to small ones
     /// @param patience how long a queue may stand still before its requests are rejected; zero to reject at once
-    public RequestMemory(Budget budget, Duration patience) {
+    RequestMemory(Budget budget, int parts, Duration patience) {
         this(
                 budget,
+                parts,
                 patience,
                 CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, Runnable::run));
     }
 
-    RequestMemory(Budget budget, Duration patience, Executor afterTick) {
+    RequestMemory(Budget budget, int parts, Duration patience, Executor afterTick) {
         this.budget = budget;
+        this.smallPart = budget.most() / parts;
         // Slow clients must lose their memory before those that wait for it are rejected.
         this.patienceTicks = patience.isZero() ? 0 : Math.max(patience.dividedBy(TICK), 4L * SLOW_TICKS);
         this.afterTick = afterTick;
@@ -84,16 +90,15 @@ public final class RequestMemory {
             if (!counted && bytes <= Allowance.FREE_BYTES) {
                 return GRANTED;
             }
-            if (bytes > budget.most()) {
-                budget.countRefusal();
-                return CompletableFuture.completedFuture(Optional.of(new Shortage(budget.excess(bytes), false)));
+            Optional<Shortage> excess = excess(bytes);
+            if (excess.isPresent()) {
+                return CompletableFuture.completedFuture(excess);
             }
             counted = true;
             CompletableFuture<Optional<Shortage>> result = new CompletableFuture<>();
             change(after -> {
                 turn = result;
                 wanted = bytes;
-                lane.arriving.remove(this);
                 if (closed) {
                     answer(Optional.of(exhausted()), after);
                 } else if (bytes <= held) {
@@ -115,7 +120,7 @@ public final class RequestMemory {
             return resize(Math.min(bytes, budget.most()));
         }
 
-        /// Reports that the request depends on its client from now until the next [#resize].
+        /// Reports that the request depends on its client from now until [#arrived].
         ///
         /// @param slow must end the request. Called on any thread, and again until it has.
         public void arriving(Consumer<Shortage> slow) {
@@ -135,6 +140,15 @@ public final class RequestMemory {
                 if (progressBytes >= PROGRESS_BYTES) {
                     progressBytes = 0;
                     progressTick = ticks;
+                }
+            }
+        }
+
+        /// Reports that the request is complete, so that it keeps its memory however long it waits for the next stage.
+        public void arrived() {
+            if (counted) {
+                synchronized (RequestMemory.this) {
+                    lane.arriving.remove(this);
                 }
             }
         }
@@ -206,6 +220,15 @@ public final class RequestMemory {
         return small.waiting.size() + large.waiting.size() + growing.waiting.size();
     }
 
+    /// Rejects a request that needs more than the whole budget.
+    Optional<Shortage> excess(long bytes) {
+        if (bytes <= budget.most()) {
+            return Optional.empty();
+        }
+        budget.countRefusal();
+        return Optional.of(new Shortage(budget.excess(bytes), false));
+    }
+
     /// Makes a change under the lock and grants what fits. The tasks that these leave run without the lock.
     private void change(Consumer<List<Runnable>> change) {
         List<Runnable> after = new ArrayList<>(2);
@@ -273,9 +296,9 @@ public final class RequestMemory {
 
     private long part(Lane lane) {
         if (lane.equals(large)) {
-            return budget.most() / 4 * 3;
+            return budget.most() - smallPart;
         }
-        return large.waiting.isEmpty() ? budget.most() : budget.most() / 4;
+        return large.waiting.isEmpty() ? budget.most() : smallPart;
     }
 
     private void tick(List<Runnable> after) {

@@ -17,9 +17,6 @@ public interface RequestStream {
     /// Lets the client send this many more bytes of its body.
     void consumed(int bytes);
 
-    /// Lets the client send this many bytes of its body without waiting for [#consumed].
-    void expect(int bytes);
-
     /// Closes the stream with an error, unless it is closed already.
     void reset();
 

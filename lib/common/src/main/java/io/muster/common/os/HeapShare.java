@@ -48,6 +48,10 @@ public enum HeapShare {
     LEASE_TIMERS(1, 8),
     LEASE_KEEPALIVES(1, 32),
 
+    // Outside the heap, in direct memory, whose limit is the size of the heap
+    /// v3 requests, from their first bytes until they are complete and have room on the heap.
+    ARRIVING_REQUESTS(1, 2),
+
     // At other times
 
     /// The largest snapshot that is loaded while the old keyspace is still in memory.

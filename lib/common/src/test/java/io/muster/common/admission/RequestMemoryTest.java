@@ -20,7 +20,7 @@ class RequestMemoryTest {
     private final Budget budget = new Budget("its limit", 8 * MB);
     private final Queue<Runnable> timers = new ArrayDeque<>();
     private final RequestMemory memory =
-            new RequestMemory(budget, RequestMemory.TICK.multipliedBy(PATIENCE_TICKS), timers::add);
+            new RequestMemory(budget, 4, RequestMemory.TICK.multipliedBy(PATIENCE_TICKS), timers::add);
 
     private record Request(RequestMemory.Claim claim, CompletableFuture<Optional<Shortage>> turn) {
         boolean isGranted() {
@@ -93,6 +93,18 @@ class RequestMemoryTest {
     }
 
     @Test
+    void completeRequestsAreNotSlow() {
+        for (Request complete : requests(6, MB)) {
+            complete.claim().arriving(_ -> complete.claim().close());
+            complete.claim().arrived();
+        }
+        Request waiting = request(MB);
+        tick(3 * RequestMemory.SLOW_TICKS);
+        assertFalse(waiting.turn().isDone());
+        assertEquals(6 * MB, budget.used());
+    }
+
+    @Test
     void rejectionsSayWhetherARetryCanHelp() {
         Shortage never = request(9 * MB).turn().join().orElseThrow();
         assertFalse(never.temporary());
@@ -110,7 +122,7 @@ class RequestMemoryTest {
 
     @Test
     void withoutPatienceNothingWaits() {
-        RequestMemory strict = new RequestMemory(budget, Duration.ZERO);
+        RequestMemory strict = new RequestMemory(budget, 4, Duration.ZERO);
         assertEquals(Optional.empty(), strict.claim().resize(5 * MB).join());
         assertTrue(strict.claim().resize(5 * MB).getNow(Optional.empty()).isPresent());
     }

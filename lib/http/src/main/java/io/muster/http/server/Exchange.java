@@ -25,6 +25,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     private static final String ATTRIBUTE = Exchange.class.getName();
     private static final byte[] NOTHING = {};
+    private static final CompletableFuture<?> NO_TURN = CompletableFuture.allOf();
 
     private final EntryHandler port;
     private final RequestPath path;
@@ -38,6 +39,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
     private byte[] body = NOTHING;
     private RequestMemory.@Nullable Claim claim;
     private @Nullable Shortage shortage;
+    private volatile CompletableFuture<?> lastTurn = NO_TURN;
     private boolean denied;
     private boolean deep;
 
@@ -181,25 +183,29 @@ public final class Exchange implements Consumer<@Nullable Object> {
         return route().audience() == Audience.V3_USERS;
     }
 
-    /// The memory of a body that waits for it, until the response has been sent.
-    RequestMemory.Claim claim() {
-        if (claim == null) {
-            RequestMemory.Claim first = usage().v3Requests.claim();
-            claim = first;
-            Request.addCompletionListener(request, _ -> first.close());
-            if (endPoint() instanceof StreamEndPoint stream) {
-                stream.onStop(first::stopWaiting);
-            }
+    /// An empty claim that lasts at most until the response has been sent. Only the newest one may wait.
+    RequestMemory.Claim newClaim(RequestMemory stage) {
+        RequestMemory.Claim fresh = stage.claim();
+        Request.addCompletionListener(request, _ -> fresh.close());
+        if (endPoint() instanceof StreamEndPoint stream) {
+            stream.onStop(fresh::stopWaiting);
         }
-        return claim;
+        return fresh;
     }
 
-    /// Continues on the connection's thread once a change of [#claim] has an outcome.
+    /// Asks for the heap of a complete body that waits for it.
+    CompletableFuture<Optional<Shortage>> claimHeap(long bytes) {
+        claim = newClaim(usage().v3Requests.heap());
+        return claim.resize(bytes);
+    }
+
+    /// Continues on the connection's thread once a change of a claim has an outcome.
     void afterTurn(CompletableFuture<Optional<Shortage>> turn, Consumer<Optional<Shortage>> then) {
         if (turn.isDone()) {
             then.accept(turn.join());
         } else {
-            request.addIdleTimeoutListener(_ -> turn.isDone());
+            lastTurn = turn;
+            request.addIdleTimeoutListener(_ -> lastTurn.isDone());
             var _ = turn.thenAccept(outcome -> ClientConnector.runWhereServed(request, () -> then.accept(outcome)));
         }
     }

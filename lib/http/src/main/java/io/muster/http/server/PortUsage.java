@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.muster.common.admission.Body;
 import io.muster.common.admission.MemoryPool;
 import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.os.HeapShare;
 import java.time.Duration;
 import java.util.Optional;
@@ -50,8 +51,8 @@ public final class PortUsage {
     /// The requests of the v3 API, whose callers are not known yet. They cannot displace v2's permitted writes either.
     public final Limit v3BodyBytes;
 
-    /// Where the requests of the v3 API wait for [#v3BodyBytes].
-    public final RequestMemory v3Requests;
+    /// Where the requests of the v3 API arrive, and then wait for [#v3BodyBytes].
+    public final RequestStages v3Requests;
 
     /// Input that has arrived before its request has memory, or before its route has read it.
     public final Limit waitingBytes;
@@ -91,11 +92,15 @@ public final class PortUsage {
         this.bodyBytes = bodies("body-bytes", limits, memory.work(PARSED_COPIES), meters);
         this.unauthorizedBodyBytes = bodies("unauthorized-body-bytes", limits, memory.lasting(BODY_COPIES), meters);
         this.v3BodyBytes = bodies("v3-body-bytes", limits, memory.work(BODY_COPIES), meters);
-        this.v3Requests = new RequestMemory(v3BodyBytes, limits.patience());
-        Gauge.builder("muster_limit_waiting", v3Requests, RequestMemory::waiting)
-                .description("How many requests wait, by limit.")
-                .tag("limit", "v3-body-bytes")
-                .register(meters);
+        long forArrivals = HeapShare.ARRIVING_REQUESTS.bytes();
+        Limit arrivingBytes = new Limit(
+                "arriving-request-bytes",
+                "its limit of " + forArrivals + " bytes for arriving requests",
+                forArrivals,
+                meters);
+        this.v3Requests = RequestStages.waiting(arrivingBytes, v3BodyBytes, limits.patience());
+        reportWaiting("arriving-request-bytes", v3Requests.arrival(), meters);
+        reportWaiting("v3-body-bytes", v3Requests.heap(), meters);
         this.waitingBytes =
                 share("waiting-input-bytes", "waiting requests", HeapShare.WAITING_INPUT, memory.lasting(1), meters);
         this.responseBytes = share("response-bytes", "responses", HeapShare.RESPONSES, memory.responses(), meters);
@@ -223,6 +228,13 @@ public final class PortUsage {
         if (status == HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 || status == HttpStatus.URI_TOO_LONG_414) {
             largeHeads.increment();
         }
+    }
+
+    private static void reportWaiting(String label, RequestMemory stage, MeterRegistry meters) {
+        Gauge.builder("muster_limit_waiting", stage, RequestMemory::waiting)
+                .description("How many requests wait, by limit.")
+                .tag("limit", label)
+                .register(meters);
     }
 
     // The pool would undo a flag that raises the limit.

@@ -2,21 +2,18 @@ package io.muster.http.server;
 
 import io.muster.common.admission.Allowance;
 import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.admission.Reservation;
 import io.muster.common.admission.Shortage;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.AbstractEndPoint;
-import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Content;
-import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /// The reader of a request's body as it arrives. It needs no thread, and has a limit of its own and one for
-/// all bodies together. A v3 body is read beyond its first bytes only once it has memory for its whole length.
+/// all bodies together. A v3 body passes through the [RequestStages].
 public final class RequestBody implements Runnable {
     static final int SMALL_BYTES = 8 << 10;
     private static final int TURN_BYTES = 32 << 10;
@@ -27,11 +24,11 @@ public final class RequestBody implements Runnable {
     private final PortUsage usage;
     private final boolean keep;
     private final @Nullable Reservation taken;
-    private final Bytes bytes;
+    private final ArrivingBytes bytes;
     private long received;
     private boolean complete;
     private boolean mustWait;
-    private RequestMemory.@Nullable Claim claim;
+    private RequestMemory.@Nullable Claim arrival;
     private volatile @Nullable Shortage tooSlow;
 
     private RequestBody(Exchange exchange, boolean keep) {
@@ -44,7 +41,7 @@ public final class RequestBody implements Runnable {
         boolean counted = keep && (request.getLength() < 0 || request.getLength() > SMALL_BYTES);
         this.mustWait = counted && exchange.waitsForMemory();
         this.taken = counted && !mustWait ? exchange.bodyBudget().reserve() : null;
-        this.bytes = new Bytes(request.getComponents().getByteBufferPool());
+        this.bytes = new ArrivingBytes(request.getComponents().getByteBufferPool());
     }
 
     public static boolean isPresent(Request request) {
@@ -64,9 +61,6 @@ public final class RequestBody implements Runnable {
         Reservation taken = body.taken;
         if (taken != null) {
             Request.addCompletionListener(body.request, _ -> taken.close());
-        }
-        if (!body.mustWait) {
-            body.expectAll();
         }
         body.run();
     }
@@ -110,7 +104,7 @@ public final class RequestBody implements Runnable {
                 return;
             }
             if (complete) {
-                exchange.bodyArrived(bytes.take());
+                arrived();
                 return;
             }
         }
@@ -119,12 +113,13 @@ public final class RequestBody implements Runnable {
 
     private void awaitMemory() {
         mustWait = false;
-        RequestMemory.Claim wanted = exchange.claim();
+        RequestStages stages = usage.v3Requests;
+        RequestMemory.Claim wanted = exchange.newClaim(stages.arrival());
+        arrival = wanted;
         long length = complete ? received : request.getLength();
-        var turn = length < 0 ? wanted.resizeForAtMost(maxBytes) : wanted.resize(length);
+        var turn = length < 0 ? wanted.resizeForAtMost(maxBytes) : stages.reserve(wanted, length);
         Allowance early = new Allowance(usage.waitingBytes);
         if (!turn.isDone() && !early.grow(received)) {
-            wanted.close();
             giveUp(new Shortage(early.refusal(), true));
             return;
         }
@@ -133,22 +128,30 @@ public final class RequestBody implements Runnable {
             if (shortage.isPresent()) {
                 giveUp(shortage.get());
             } else if (complete) {
-                exchange.bodyArrived(bytes.take());
+                arrived();
             } else {
-                claim = wanted;
                 wanted.arriving(this::interrupt);
-                expectAll();
                 run();
             }
         });
     }
 
-    // The first window of an HTTP/2 stream is small.
-    private void expectAll() {
-        long length = request.getLength() < 0 ? maxBytes : request.getLength();
-        if (length > SMALL_BYTES && exchange.endPoint() instanceof StreamEndPoint stream) {
-            stream.expect(length);
+    private void arrived() {
+        RequestMemory.Claim held = arrival;
+        if (held == null) {
+            exchange.bodyArrived(bytes.take());
+            return;
         }
+        held.arrived();
+        exchange.afterTurn(exchange.claimHeap(received), shortage -> {
+            if (shortage.isPresent()) {
+                giveUp(shortage.get());
+            } else {
+                byte[] whole = bytes.take();
+                held.close();
+                exchange.bodyArrived(whole);
+            }
+        });
     }
 
     // Jetty ends a demand only for input.
@@ -166,13 +169,15 @@ public final class RequestBody implements Runnable {
 
     private void giveUp(Shortage shortage) {
         discard();
-        exchange.claim().close();
         exchange.reject(shortage);
     }
 
     // Unread bytes would be taken for the next request.
     private void discard() {
         bytes.close();
+        if (arrival != null) {
+            arrival.close();
+        }
         exchange.response().getHeaders().put(HttpHeader.CONNECTION, "close");
     }
 
@@ -180,56 +185,15 @@ public final class RequestBody implements Runnable {
         // A chunked body may turn out to be small.
         long counted = received > SMALL_BYTES ? received : 0;
         received += buffer.remaining();
-        if (claim != null) {
-            claim.received(buffer.remaining());
+        if (arrival != null) {
+            arrival.received(buffer.remaining());
         }
         if (taken != null && received > SMALL_BYTES && !taken.grow(received - counted)) {
             return false;
         }
         if (keep) {
-            bytes.add(buffer);
+            bytes.add(buffer, request.getLength() < 0 ? maxBytes : request.getLength());
         }
         return true;
-    }
-
-    /// The received bytes, in ever larger blocks from the connections' buffer pool. So a large body that is
-    /// rejected leaves nothing for the garbage collector, and a slow one takes little memory.
-    private static final class Bytes {
-        private static final int FIRST_BLOCK_BYTES = 4 << 10;
-        private static final int BLOCK_BYTES_MAX = 64 << 10;
-
-        private final ByteBufferPool pool;
-        private final List<RetainableByteBuffer> blocks = new ArrayList<>(1);
-        private int size;
-
-        Bytes(ByteBufferPool pool) {
-            this.pool = pool;
-        }
-
-        void add(ByteBuffer part) {
-            size += part.remaining();
-            while (part.hasRemaining()) {
-                if (blocks.isEmpty() || blocks.getLast().asMutable().isFull()) {
-                    blocks.add(pool.acquire(Math.clamp(size, FIRST_BLOCK_BYTES, BLOCK_BYTES_MAX), true));
-                }
-                blocks.getLast().asMutable().append(part);
-            }
-        }
-
-        /// All bytes; can be taken once.
-        byte[] take() {
-            byte[] all = new byte[size];
-            int at = 0;
-            for (RetainableByteBuffer block : blocks) {
-                at += block.get(all, at, size - at);
-            }
-            close();
-            return all;
-        }
-
-        void close() {
-            blocks.forEach(RetainableByteBuffer::release);
-            blocks.clear();
-        }
     }
 }

@@ -23,8 +23,6 @@ final class StreamEndPoint extends AbstractEndPoint
         implements RequestStream.Receiver, EndPoint.Wrapper, SlowClientCheck.Counting {
     private static final int PART_BYTES = 16 << 10;
 
-    private static final int WINDOW_BYTES_MAX = 16 << 20;
-
     // What may wait for the client without delaying the route, as in a socket's buffer.
     private static final int UNSENT_BYTES_MAX = 256 << 10;
 
@@ -63,11 +61,6 @@ final class StreamEndPoint extends AbstractEndPoint
 
     Http2Requests carrier() {
         return carrier;
-    }
-
-    /// Lets the client send this many bytes of its body at once.
-    void expect(long bytes) {
-        stream.expect((int) Math.min(bytes, WINDOW_BYTES_MAX));
     }
 
     /// Runs a task when the stream closes, which Jetty notices only while it reads or writes.

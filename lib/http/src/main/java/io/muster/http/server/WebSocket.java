@@ -6,7 +6,6 @@ import io.muster.common.admission.Allowance;
 import io.muster.common.admission.Nesting;
 import io.muster.common.admission.RequestMemory;
 import io.muster.common.admission.Shortage;
-import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,7 +38,6 @@ import org.jspecify.annotations.Nullable;
 public final class WebSocket implements AutoCloseable {
     private static final String KEY_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int READ_BYTES = 1 << 10;
-    private static final int PROGRESS_BYTES = 16 << 10;
     private static final int CONTROL_BYTES_MAX = 125;
 
     private static final int FINAL = 0x80;
@@ -56,6 +54,7 @@ public final class WebSocket implements AutoCloseable {
     private final EndPoint endPoint;
     private final int maxBytes;
     private final Object sending = new Object();
+    private volatile RequestMemory.Claim arrival;
     private volatile RequestMemory.Claim claim;
     private volatile @Nullable Shortage tooSlow;
 
@@ -92,7 +91,8 @@ public final class WebSocket implements AutoCloseable {
         this.endPoint =
                 exchange.request().getConnectionMetaData().getConnection().getEndPoint();
         this.maxBytes = maxBytes;
-        this.claim = exchange.usage().v3Requests.claim();
+        this.arrival = exchange.usage().v3Requests.arrival().claim();
+        this.claim = exchange.usage().v3Requests.heap().claim();
         exchange.request().addIdleTimeoutListener(_ -> false);
     }
 
@@ -121,18 +121,23 @@ public final class WebSocket implements AutoCloseable {
     /// @throws IOException also when the client has closed the WebSocket
     public byte[] read() throws IOException {
         claim.close();
-        claim = exchange.usage().v3Requests.claim();
-        try {
+        arrival = exchange.usage().v3Requests.arrival().claim();
+        claim = exchange.usage().v3Requests.heap().claim();
+        try (ArrivingBytes message =
+                new ArrivingBytes(exchange.request().getComponents().getByteBufferPool())) {
             // Buffered input must not take memory that nobody would release.
             if (!endPoint.isOpen()) {
                 throw new EOFException("the WebSocket is closed");
             }
-            ByteArrayOutputStream message = new ByteArrayOutputStream();
             readMessage(message);
-            return checked(message.toByteArray());
+            arrival.arrived();
+            await(claim.resize(message.size()));
+            return checked(message.take());
         } catch (IOException e) {
             claim.close();
             throw e;
+        } finally {
+            arrival.close();
         }
     }
 
@@ -149,7 +154,7 @@ public final class WebSocket implements AutoCloseable {
     }
 
     /// @param message null to discard it
-    private void readMessage(@Nullable ByteArrayOutputStream message) throws IOException {
+    private void readMessage(@Nullable ArrivingBytes message) throws IOException {
         boolean begun = false;
         long size = 0;
         while (true) {
@@ -161,9 +166,7 @@ public final class WebSocket implements AutoCloseable {
             boolean last = (first & FINAL) != 0;
             long length = length();
             if (opcode >= CLOSE && opcode <= PONG && last && length <= CONTROL_BYTES_MAX) {
-                ByteArrayOutputStream payload = new ByteArrayOutputStream();
-                unmask(length, payload, 0);
-                control(opcode, payload.toByteArray());
+                control(opcode, unmask(mask(), (int) length));
                 continue;
             }
             if (begun ? opcode != CONTINUATION : opcode != TEXT && opcode != BINARY) {
@@ -175,7 +178,7 @@ public final class WebSocket implements AutoCloseable {
                 throw new Rejected(Rejection.TOO_LARGE, "the message is larger than " + maxBytes + " bytes");
             }
             size += length;
-            unmask(length, message, last ? size : maxBytes);
+            readPayload(length, message, last ? size : maxBytes);
             if (last) {
                 return;
             }
@@ -214,6 +217,7 @@ public final class WebSocket implements AutoCloseable {
             // The client has left.
         }
         endPoint.close();
+        arrival.close();
         claim.close();
         exchange.callback().failed(new EofException("the WebSocket is closed"));
     }
@@ -243,24 +247,39 @@ public final class WebSocket implements AutoCloseable {
         return length;
     }
 
+    /// Reads the rest of a frame.
+    ///
     /// @param wholeBytes the most that the whole message can have
-    private void unmask(long length, @Nullable ByteArrayOutputStream to, long wholeBytes) throws IOException {
-        int[] mask = {next(), next(), next(), next()};
-        for (long i = 0; i < length; i++) {
-            int plain = next() ^ mask[(int) (i % mask.length)];
+    private void readPayload(long length, @Nullable ArrivingBytes to, long wholeBytes) throws IOException {
+        int[] mask = mask();
+        for (long left = length; left > 0; left -= READ_BYTES) {
+            byte[] part = unmask(mask, (int) Math.min(left, READ_BYTES));
             if (to == null) {
                 continue;
             }
-            to.write(plain);
-            // Not earlier, so that a client gets no memory by only declaring a length.
-            if (to.size() == Allowance.FREE_BYTES) {
-                await(claim.resizeForAtMost(wholeBytes));
-                claim.arriving(this::interrupt);
+            boolean reserved = to.size() > Allowance.FREE_BYTES;
+            to.add(ByteBuffer.wrap(part), wholeBytes);
+            if (reserved) {
+                arrival.received(part.length);
+            } else if (to.size() > Allowance.FREE_BYTES) {
+                // Not earlier, so that a client gets no memory by only declaring a length.
+                await(arrival.resizeForAtMost(wholeBytes));
+                arrival.arriving(this::interrupt);
                 startDeadline();
-            } else if (to.size() % PROGRESS_BYTES == 0) {
-                claim.received(PROGRESS_BYTES);
             }
         }
+    }
+
+    private int[] mask() throws IOException {
+        return new int[] {next(), next(), next(), next()};
+    }
+
+    private byte[] unmask(int[] mask, int length) throws IOException {
+        byte[] plain = new byte[length];
+        for (int i = 0; i < length; i++) {
+            plain[i] = (byte) (next() ^ mask[i % mask.length]);
+        }
+        return plain;
     }
 
     private void interrupt(Shortage cause) {

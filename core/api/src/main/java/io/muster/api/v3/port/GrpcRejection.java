@@ -1,14 +1,13 @@
 package io.muster.api.v3.port;
 
 import io.muster.common.admission.Budget;
-import io.muster.common.admission.RequestMemory;
+import io.muster.common.admission.RequestStages;
 import io.muster.common.net.RequestStream;
 import io.muster.grpc.ClientPolicy;
 import io.muster.grpc.GrpcPort;
 import io.muster.grpc.Services;
 import io.muster.http.server.Http2Service;
 import io.muster.http.server.PortUsage;
-import java.time.Duration;
 import java.util.concurrent.Executor;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.EndPoint;
@@ -42,7 +41,7 @@ public final class GrpcRejection implements Http2Service, AutoCloseable {
                     CALLS,
                     new Budget("its limit for gRPC calls", CALL_BYTES),
                     usage.v3BodyBytes,
-                    new RequestMemory(usage.v3BodyBytes, Duration.ZERO),
+                    RequestStages.strict(usage.v3BodyBytes),
                     usage.responseBytes,
                     usage.patience(),
                     usage::clientWasTooSlow,
