@@ -13,8 +13,22 @@ final class FrameAllocator extends AbstractByteBufAllocator {
     private static final int SMALL_BYTES = 1 << 10;
     private static final int HEADER_BLOCK_BYTES = 64;
 
+    // Chunks of 1 MiB and no caches for threads, so that the memory of a flood returns. With the default pool, a few
+    // cached buffers keep all its chunks.
+    private static final class Arrivals {
+        static final PooledByteBufAllocator POOL = new PooledByteBufAllocator(true, 0, 1, 8 << 10, 7, 0, 0, false);
+
+        private Arrivals() {}
+    }
+
     private FrameAllocator() {
         super(true);
+    }
+
+    /// A copy, outside the heap, of a frame of an arriving message.
+    static ByteBuf copyOfArriving(ByteBuf frame) {
+        int bytes = frame.readableBytes();
+        return Arrivals.POOL.directBuffer(bytes).writeBytes(frame, frame.readerIndex(), bytes);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class GrpcPort implements AutoCloseable {
     /// @param messageBytes the largest message of a client
     /// @param calls the most calls at once on one connection
     /// @param callBytes the budget for the fixed cost of open calls
-    /// @param bodyBytes the budget for input that has no memory of `requests`
+    /// @param bodyBytes the budget for input on the heap that has no memory of `requests`
     /// @param requests the memory of messages until they are served
     /// @param responseBytes the budget for responses, until the socket has accepted them
     /// @param timeout how long a client may take to complete a frame or a message, or read nothing

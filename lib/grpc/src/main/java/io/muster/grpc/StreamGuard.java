@@ -155,11 +155,7 @@ final class StreamGuard extends Http2FrameListenerDecorator {
             return data.readableBytes() + padding;
         }
         // A slice of one byte would keep the whole read buffer in memory.
-        ByteBuf copy = usage.intake().coversFrame()
-                ? ctx.alloc()
-                        .directBuffer(data.readableBytes())
-                        .writeBytes(data, data.readerIndex(), data.readableBytes())
-                : Unpooled.copiedBuffer(data);
+        ByteBuf copy = usage.intake().coversFrame() ? FrameAllocator.copyOfArriving(data) : Unpooled.copiedBuffer(data);
         try {
             return super.onDataRead(ctx, id, copy, padding, last);
         } finally {
