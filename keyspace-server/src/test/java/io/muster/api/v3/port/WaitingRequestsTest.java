@@ -159,8 +159,15 @@ class WaitingRequestsTest {
 
     @Test
     void incompleteBodiesAndMessagesHoldNoHeap() throws Exception {
-        String upgrade = "GET /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
-                + "Sec-WebSocket-Key: a2V5\r\nSec-WebSocket-Version: 13\r\n\r\n";
+        String upgrade = """
+                GET /v3/kv/put HTTP/1.1\r
+                Host: localhost\r
+                Upgrade: websocket\r
+                Connection: Upgrade\r
+                Sec-WebSocket-Key: a2V5\r
+                Sec-WebSocket-Version: 13\r
+                \r
+                """;
         try (Socket _ = stall(POST + "Content-Length: 819200\r\n\r\n");
                 Socket webSocket = connect()) {
             webSocket.getOutputStream().write(upgrade.getBytes(US_ASCII));
