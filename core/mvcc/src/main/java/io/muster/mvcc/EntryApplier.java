@@ -21,7 +21,7 @@ import io.muster.mvcc.lease.Leases;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class EntryApplier {
     private final Instant time;
     private final EntryRules rules;
     private final EntryResponses responses;
-    private final Set<Integer> incomplete = new HashSet<>(0);
+    private final Set<Integer> incomplete = new LinkedHashSet<>(0);
     private int commands;
     private final List<Revision> revisions = new ArrayList<>();
     private long freeEventBytes;

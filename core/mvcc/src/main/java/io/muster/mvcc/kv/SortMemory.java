@@ -1,6 +1,6 @@
 package io.muster.mvcc.kv;
 
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class SortMemory {
     private final long most;
     // Guarded by this, like the fields of all holders.
-    private final Set<Holder<?>> holders = new HashSet<>();
+    private final Set<Holder<?>> holders = new LinkedHashSet<>();
     private long used;
     /// Counts the uses of all holders, in place of a clock.
     private long uses;
