@@ -9,6 +9,7 @@ public final class MemoryPool {
     private final Budget lasting;
     private final long forShortCalls;
     private final long forResponses;
+    private final long forV2Writes;
 
     /// How a budget counts against another one.
     ///
@@ -26,6 +27,7 @@ public final class MemoryPool {
                 new Draw(all, 1, 0));
         this.forShortCalls = HeapShare.V3_CALLS.of(heapBytes) / 16;
         this.forResponses = HeapShare.RESPONSES.of(heapBytes) / 4;
+        this.forV2Writes = HeapShare.REQUEST_BODIES.of(heapBytes) / 2;
     }
 
     /// A new pool for the heap of this process.
@@ -53,8 +55,13 @@ public final class MemoryPool {
         return new Draw(lasting, 1, 0);
     }
 
-    /// For what the member is working on, such as requests and the parts of large responses.
+    /// For work that waits for memory, such as v3 requests and the parts of large responses.
     public Draw work(long unitBytes) {
+        return new Draw(all, unitBytes, forShortCalls + forResponses + forV2Writes);
+    }
+
+    /// For work that cannot wait, such as permitted v2 writes. Work that waits would take each byte that becomes free.
+    public Draw urgentWork(long unitBytes) {
         return new Draw(all, unitBytes, forShortCalls + forResponses);
     }
 

@@ -17,7 +17,8 @@ class MemoryPoolTest {
     private final Budget watches = budget(HeapShare.V3_WATCHES, pool.lasting(1024));
     private final Budget leases = budget(HeapShare.LEASE_TIMERS, pool.lasting(200));
     private final Budget calls = budget(HeapShare.V3_CALLS, pool.calls());
-    private final Budget bodies = new Budget("bodies", HeapShare.REQUEST_BODIES.of(HEAP), pool.work(5));
+    private final Budget bodies = new Budget("bodies", HeapShare.REQUEST_BODIES.of(HEAP), pool.urgentWork(5));
+    private final Budget parts = budget(HeapShare.V3_RESPONSE_PARTS, pool.work(1));
     private final Budget responses = budget(HeapShare.RESPONSES, pool.responses());
 
     @Test
@@ -33,7 +34,7 @@ class MemoryPoolTest {
 
     @Test
     void eachUseAloneReachesItsLimit() {
-        for (Budget use : List.of(connections, watches, leases, calls, bodies, responses)) {
+        for (Budget use : List.of(connections, watches, leases, calls, bodies, parts, responses)) {
             assertTrue(use.enter(use.most()), use.refusal());
             use.leave(use.most());
         }
@@ -42,7 +43,7 @@ class MemoryPoolTest {
 
     @Test
     void lastingUsesLeaveRoomForRequestsResponsesAndShortCalls() {
-        List.of(watches, leases, connections).forEach(MemoryPoolTest::fill);
+        List.of(watches, leases, connections, parts).forEach(MemoryPoolTest::fill);
         assertFalse(connections.enter(8 << 10));
         assertTrue(connections.refusal().contains("connections, calls, watches and leases"), connections.refusal());
 

@@ -89,7 +89,7 @@ public final class PortUsage {
         this.connections = new Limit("connections", limits.connections(), meters);
         this.watches = new Limit("watches", limits.watches(), meters);
         this.pendingWrites = new Limit("pending-writes", limits.pendingWrites(), meters);
-        this.bodyBytes = bodies("body-bytes", limits, memory.work(PARSED_COPIES), meters);
+        this.bodyBytes = bodies("body-bytes", limits, memory.urgentWork(PARSED_COPIES), meters);
         this.unauthorizedBodyBytes = bodies("unauthorized-body-bytes", limits, memory.lasting(BODY_COPIES), meters);
         this.v3BodyBytes = bodies("v3-body-bytes", limits, memory.work(BODY_COPIES), meters);
         long forArrivals = HeapShare.ARRIVING_REQUESTS.bytes();

@@ -60,7 +60,7 @@ public final class V3LeaseService implements V3Service {
     public V3LeaseService(V3Context context) {
         this.context = context;
         this.keepAlives = new Budget(
-                "its limit for keepalives", MAX_KEEPALIVES, context.memory().work(KEEPALIVE_BYTES));
+                "its limit for keepalives", MAX_KEEPALIVES, context.memory().urgentWork(KEEPALIVE_BYTES));
         this.leases =
                 new Budget("its limit for leases", MAX_LEASES, context.memory().lasting(TIMER_BYTES));
         this.tracker = new LeaseTracker(context, timers);
