@@ -119,7 +119,11 @@ final class Calls {
                         handler(
                                 false,
                                 (call, caller) -> new SingleCall<>(
-                                        call, caller, connection(call).streams(), single.server())));
+                                        call,
+                                        caller,
+                                        connection(call).streams(),
+                                        services.mayWait(single.method().name()) ? limits.callBytes() : null,
+                                        single.server())));
             case Services.Streaming<Q, A> streaming ->
                 ServerMethodDefinition.create(
                         descriptor(streaming.method(), MethodType.BIDI_STREAMING),

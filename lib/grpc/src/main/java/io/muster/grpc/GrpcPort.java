@@ -2,6 +2,7 @@ package io.muster.grpc;
 
 import io.muster.common.admission.Budget;
 import io.muster.common.admission.RequestStages;
+import io.muster.common.admission.Reservation;
 import io.muster.common.net.RequestStream;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,12 @@ public final class GrpcPort implements AutoCloseable {
     /// The part of the budget for open calls that streams and other waiting calls must leave free.
     public static long spareForShortCalls(Budget callBytes) {
         return callBytes.most() / 16;
+    }
+
+    /// Counts the request of a call that may wait for any time, and its copy in the log, against the budget for open
+    /// calls. False if that has no room.
+    public static boolean keepWaitingRequest(Reservation kept, long bytes, Budget callBytes) {
+        return kept.grow(2 * bytes, spareForShortCalls(callBytes));
     }
 
     /// The connection for a client that has sent the first line of HTTP/2's preface.

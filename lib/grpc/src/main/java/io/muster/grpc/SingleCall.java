@@ -5,6 +5,8 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.muster.common.admission.Allowance;
+import io.muster.common.admission.Budget;
+import io.muster.common.admission.Reservation;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -16,6 +18,7 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
     private final GrpcCaller caller;
     private final BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server;
     private final MessageIntake intake;
+    private final @Nullable Budget waitingCalls;
     private final Allowance output;
     private final StreamWriter writer;
     private final int id;
@@ -24,14 +27,17 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
     private boolean decided;
     private CompletableFuture<?> served = CompletableFuture.completedFuture(null);
 
+    /// @param waitingCalls the budget of open calls if this one may wait for any time, otherwise null
     SingleCall(
             ServerCall<?, MessageLite> call,
             GrpcCaller caller,
             StreamGuard guard,
+            @Nullable Budget waitingCalls,
             BiFunction<Q, GrpcCaller, CompletionStage<GrpcReply<Outgoing>>> server) {
         this.call = call;
         this.caller = caller;
         this.server = server;
+        this.waitingCalls = waitingCalls;
         this.writer = guard.writer();
         this.id = guard.newestStream();
         this.intake = guard.intake();
@@ -52,10 +58,12 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
             refuse(new Refusal(Code.INVALID_ARGUMENT, "the call has no message"));
             return;
         }
-        var _ = intake.serve(encoded, this::serve, this::refuse).exceptionally(fault -> {
-            writer.schedule(() -> fail(fault));
-            return false;
-        });
+        long bytes = encoded.heapBytes();
+        var _ = intake.serve(encoded, request -> serve(request, bytes), this::refuse)
+                .exceptionally(fault -> {
+                    writer.schedule(() -> fail(fault));
+                    return false;
+                });
     }
 
     @Override
@@ -89,6 +97,20 @@ final class SingleCall<Q extends MessageLite> extends ServerCall.Listener<Encode
             intake.close();
             Calls.refuse(call, refusal);
         }
+    }
+
+    /// Returns the stage until which the request keeps the memory that other requests wait for.
+    private CompletionStage<?> serve(Q request, long bytes) {
+        if (waitingCalls == null || bytes <= Allowance.FREE_BYTES) {
+            return serve(request);
+        }
+        Reservation kept = waitingCalls.reserve();
+        if (GrpcPort.keepWaitingRequest(kept, bytes, waitingCalls)) {
+            var _ = serve(request).whenComplete((_, _) -> kept.close());
+        } else {
+            refuse(new Refusal(Code.RESOURCE_EXHAUSTED, waitingCalls.refusal()));
+        }
+        return CompletableFuture.allOf();
     }
 
     private CompletionStage<?> serve(Q request) {

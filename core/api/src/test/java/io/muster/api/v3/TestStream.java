@@ -37,11 +37,6 @@ public final class TestStream<Q, A extends Message> implements V3Responses<A>, A
         TestCluster.await(requests.take(message).toCompletableFuture().thenApply(_ -> true));
     }
 
-    /// Like [#request], but does not wait until the service has taken it.
-    public void post(Q message) {
-        var _ = requests.take(message);
-    }
-
     public void halfClose() {
         requests.halfClosed();
     }

@@ -9,6 +9,8 @@ import io.muster.api.v3.call.V3Method;
 import io.muster.api.v3.call.V3Reply;
 import io.muster.api.v3.call.V3Requests;
 import io.muster.api.v3.call.V3Responses;
+import io.muster.grpc.v3.CampaignRequest;
+import io.muster.grpc.v3.CampaignResponse;
 import io.muster.grpc.v3.LeaderRequest;
 import io.muster.grpc.v3.LeaderResponse;
 import io.muster.grpc.v3.PutRequest;
@@ -141,6 +143,14 @@ public final class ScriptedPort implements V3Dispatcher, AutoCloseable {
                 unary("Range", RangeRequest.getDefaultInstance(), RangeResponse.getDefaultInstance()),
                 unary("Put", PutRequest.getDefaultInstance(), PutResponse.getDefaultInstance()),
                 unary("Txn", TxnRequest.getDefaultInstance(), TxnResponse.getDefaultInstance()),
+                V3Method.unary(
+                        "v3electionpb.Election/Campaign",
+                        CampaignRequest.getDefaultInstance(),
+                        CampaignResponse.getDefaultInstance(),
+                        Requires.NOTHING,
+                        (_, _) -> {
+                            throw new AssertionError("the transport must call the dispatcher");
+                        }),
                 streaming(
                         "etcdserverpb.Watch/Watch",
                         WatchRequest.getDefaultInstance(),

@@ -14,6 +14,9 @@ import io.grpc.Metadata;
 import io.grpc.netty.NettyChannelBuilder;
 import io.muster.api.v3.port.ScriptedPort.Call;
 import io.muster.common.os.HeapShare;
+import io.muster.grpc.v3.CampaignRequest;
+import io.muster.grpc.v3.CampaignResponse;
+import io.muster.grpc.v3.ElectionGrpc;
 import io.muster.grpc.v3.KVGrpc;
 import io.muster.grpc.v3.PutRequest;
 import io.muster.grpc.v3.PutResponse;
@@ -30,6 +33,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.WebSocket;
 import java.util.ArrayList;
@@ -105,6 +109,27 @@ class WaitingRequestsTest {
         }
         respond(first, LARGE);
         serve(4, LARGE, puts);
+    }
+
+    @Test
+    void blockedCampaignsDoNotHoldUpOtherRequests() throws Exception {
+        byte[] value = new byte[LARGE];
+        var _ = ElectionGrpc.newFutureStub(channel)
+                .campaign(CampaignRequest.newBuilder()
+                        .setValue(ByteString.copyFrom(value))
+                        .build());
+        Call grpc = port.nextCall();
+        var _ = http.sendAsync(
+                HttpRequest.newBuilder(port.uri("/v3/election/campaign"))
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                "{\"value\":\"" + Base64.getEncoder().encodeToString(value) + "\"}"))
+                        .build(),
+                HttpResponse.BodyHandlers.discarding());
+        Call json = port.nextCall();
+
+        serve(1, LARGE, List.of(put(Transport.GRPC, LARGE)));
+        assertTrue(port.used("grpc-call-bytes") > 2 * LARGE);
+        List.of(grpc, json).forEach(call -> call.respond(CampaignResponse.getDefaultInstance()));
     }
 
     @Test

@@ -78,6 +78,13 @@ public final class Exchange implements Consumer<@Nullable Object> {
         return callback;
     }
 
+    /// Stops counting a v3 body. The route must then count it elsewhere.
+    public void releaseBodyMemory() {
+        if (claim != null) {
+            claim.close();
+        }
+    }
+
     /// The decoded path.
     public String path() {
         return path.decoded();

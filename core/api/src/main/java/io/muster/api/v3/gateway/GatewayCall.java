@@ -77,7 +77,8 @@ final class GatewayCall {
             JsonResponses output = new JsonResponses(exchange.response());
             V3Method<?, ?> served = port.calls().method(method);
             boolean mayWait = served != null && PortCalls.mayWait(served);
-            if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)) {
+            if (place.grow(CALL_BYTES, mayWait ? GrpcPort.spareForShortCalls(port.callBytes()) : 0)
+                    && (!mayWait || keepBody(place))) {
                 serve(method, output);
             } else {
                 respond(
@@ -97,6 +98,13 @@ final class GatewayCall {
         } else {
             exchange.callback().failed(failure);
         }
+    }
+
+    // Other requests wait for the body's memory, so a call that may last counts it as its own.
+    private boolean keepBody(Reservation place) {
+        int bytes = exchange.body().length;
+        exchange.releaseBodyMemory();
+        return bytes <= Allowance.FREE_BYTES || GrpcPort.keepWaitingRequest(place, bytes, port.callBytes());
     }
 
     private void serve(String name, JsonResponses output) throws IOException, InterruptedException {

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class RangeStream implements V3Requests<RangeRequest> {
     // With one more value of the default maximum size, a chunk stays below the 4 MiB that most clients accept.
     private static final int CHUNK_BYTES = 1 << 20;
+    private static final V3Error NO_MEMORY = new V3Error(
+            V3Error.Code.UNAVAILABLE, "this server has no memory for a stream with such long keys; try again later");
 
     private final V3Context context;
     private final KvMeters meters;
@@ -44,18 +46,21 @@ final class RangeStream implements V3Requests<RangeRequest> {
         this.call = call;
     }
 
-    /// The request stays in memory, and so counts against its budget, until the call has ended.
     @Override
     public CompletionStage<Void> take(RangeRequest request) {
         if (begin()) {
             V3Error invalid = RequestCheck.checkStream(request);
+            // The request stays in memory until the end.
+            if (invalid == null && call.client().memory().grow(request.getSerializedSize()) != null) {
+                invalid = NO_MEMORY;
+            }
             if (invalid == null) {
                 open(request);
             } else {
                 responses.fail(invalid);
             }
         }
-        return call.client().ended();
+        return CompletableFuture.allOf();
     }
 
     @Override

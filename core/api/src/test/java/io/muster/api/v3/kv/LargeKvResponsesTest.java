@@ -64,7 +64,7 @@ class LargeKvResponsesTest {
         RangeResponse expected = fill();
         try (var stream = open()) {
             stream.setReady(false);
-            stream.post(ALL);
+            stream.request(ALL);
             RangeResponse first = stream.next().getRangeResponse();
             assertFalse(first.hasHeader());
 
@@ -97,7 +97,7 @@ class LargeKvResponsesTest {
         fill();
         try (var stream = open()) {
             stream.setReady(false);
-            stream.post(ALL);
+            stream.request(ALL);
             assertTrue(stream.next().getRangeResponse().getKvsCount() < KEYS);
             client.put("later", "");
             client.call(DefragmentRequest.getDefaultInstance(), DefragmentResponse.class);
@@ -111,7 +111,7 @@ class LargeKvResponsesTest {
                 ALL.toBuilder().setCountOnly(true).build(),
                 ALL.toBuilder().clearRangeEnd().build())) {
             try (var stream = open()) {
-                stream.post(request);
+                stream.request(request);
                 assertEquals(Optional.empty(), stream.awaitEnd());
                 assertEquals(
                         List.of(client.call(request, RangeResponse.class)),
@@ -159,7 +159,7 @@ class LargeKvResponsesTest {
 
     private V3Error error(RangeRequest.Builder request) {
         try (var stream = open()) {
-            stream.post(request.build());
+            stream.request(request.build());
             return stream.awaitEnd().orElseThrow();
         }
     }
