@@ -13,8 +13,11 @@ public final class InterestSet<T> {
     private final RangeIndex<T> index;
     private final Map<T, Group<T>> groups = LinkedHashMap.newLinkedHashMap(1);
 
-    public InterestSet(LongSupplier random) {
-        this.index = new RangeIndex<>(random);
+    /// An empty set.
+    ///
+    /// @param priorities random numbers, which balance the index but change no result
+    public InterestSet(LongSupplier priorities) {
+        this.index = new RangeIndex<>(priorities);
     }
 
     public void add(Interest interest, T member) {

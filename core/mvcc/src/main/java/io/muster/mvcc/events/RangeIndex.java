@@ -61,16 +61,16 @@ public final class RangeIndex<T> {
         }
     }
 
-    private final LongSupplier random;
+    private final LongSupplier priorities;
     private @Nullable Group<T> root;
 
-    RangeIndex(LongSupplier random) {
-        this.random = random;
+    RangeIndex(LongSupplier priorities) {
+        this.priorities = priorities;
     }
 
     /// Returns the group to pass to [#remove].
     Group<T> add(Interest interest, T member) {
-        Group<T> fresh = new Group<>(interest, random.getAsLong());
+        Group<T> fresh = new Group<>(interest, priorities.getAsLong());
         Group<T> group = root;
         for (int order; group != null && (order = fresh.compareTo(group)) != 0; ) {
             group = order < 0 ? group.left : group.right;
