@@ -2,11 +2,13 @@ package io.muster.keyspace;
 
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +37,9 @@ public sealed interface Command
                 Command.BeginRepair,
                 Command.EndRepair,
                 Command.MergeMode,
+                Command.Admit,
+                Command.Leave,
+                Command.SetTokenCredential,
                 Command.V3 {
     /// The cluster version that a member must support to apply this command.
     default int clusterVersion() {
@@ -205,6 +210,40 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return ClusterMode.CLUSTER_VERSION;
+        }
+    }
+
+    /// Adds a member as the [MemberPlan] allows. The outcome is a [MembershipOutcome]. This command takes one index,
+    /// unless it is rejected, and creates no event.
+    ///
+    /// @param founders see [ChangeMembers]
+    /// @param initialSize the number of initial members
+    record Admit(Admission admission, List<MemberInfo> founders, int initialSize) implements Command {
+        public Admit {
+            founders = List.copyOf(founders);
+        }
+
+        @Override
+        public int clusterVersion() {
+            return MemberPlan.CLUSTER_VERSION;
+        }
+    }
+
+    /// Removes a member and lowers the target size, so that no other server takes its place.
+    ///
+    /// @param initialSize the number of initial members
+    record Leave(long id, ChangeMembers removal, int initialSize) implements Command {
+        @Override
+        public int clusterVersion() {
+            return MemberPlan.CLUSTER_VERSION;
+        }
+    }
+
+    /// Sets [ClusterRecord#tokenCredential], unless there is one. This command takes no index and creates no event.
+    record SetTokenCredential(String credential) implements Command {
+        @Override
+        public int clusterVersion() {
+            return MemberPlan.CLUSTER_VERSION;
         }
     }
 }

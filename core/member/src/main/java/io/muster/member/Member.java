@@ -16,6 +16,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
@@ -179,6 +180,16 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> leave(long id) {
+        return parts.members.leave(id);
+    }
+
+    @Override
+    public int targetSize() {
+        return cluster().plan().target(parts.members.initialSize());
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> change(AccessChange change) {
         return onceCaughtUp(() -> parts.keyspace.propose(new Command.ChangeAccess(change)));
     }
@@ -264,6 +275,11 @@ public final class Member implements MemberView, AutoCloseable {
     /// Proposes to merge a mode into the cluster's, which needs [ClusterMode#CLUSTER_VERSION].
     public CompletableFuture<CommandOutcome> propose(ClusterMode mode) {
         return parts.keyspace.propose(new Command.MergeMode(mode));
+    }
+
+    /// Proposes the [ClusterRecord#tokenCredential], which needs [MemberPlan#CLUSTER_VERSION]. The first one stays.
+    public CompletableFuture<CommandOutcome> proposeTokenCredential(String credential) {
+        return parts.keyspace.propose(new Command.SetTokenCredential(credential));
     }
 
     /// Adds what only the server knows to this member's figures. The source must not block.

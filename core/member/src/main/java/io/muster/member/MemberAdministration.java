@@ -18,6 +18,10 @@ public interface MemberAdministration extends MemberStatus {
     /// The same for a v3 call, which is checked by default ([ReconfigCheck]).
     CompletableFuture<CommandOutcome> changeForV3(MemberChange change);
 
+    /// Removes a member unless that could cost the quorum, and lowers the target size. For a member that is already
+    /// removed, it closes a vacancy if there is one. Completes like [#change(MemberChange)].
+    CompletableFuture<CommandOutcome> leave(long id);
+
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);
 

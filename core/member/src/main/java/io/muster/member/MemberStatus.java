@@ -52,6 +52,9 @@ public interface MemberStatus {
     /// URLs.
     List<MemberInfo> members();
 
+    /// The number of voters that the cluster is meant to have.
+    int targetSize();
+
     /// Whether this member was added as a learner and has not been promoted.
     boolean isLearner();
 

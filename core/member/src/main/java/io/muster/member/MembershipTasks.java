@@ -7,6 +7,7 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.MembershipOutcome;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.store.Store;
 import io.muster.member.cluster.Membership;
@@ -16,7 +17,6 @@ import io.muster.storage.Storage;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -115,19 +115,30 @@ final class MembershipTasks {
         return clients.onceCaughtUp(() -> propose(change, reconfigCheck != ReconfigCheck.NONE), failure -> failure);
     }
 
+    /// See [MemberAdministration#leave].
+    CompletableFuture<CommandOutcome> leave(long id) {
+        Proposal leaving = removal -> keyspace.propose(
+                store.cluster().version() < MemberPlan.CLUSTER_VERSION
+                        ? removal
+                        : new Command.Leave(id, removal, initialSize()));
+        return clients.onceCaughtUp(
+                () -> store.members().removed().contains(id)
+                        ? leaving.propose(new Command.ChangeMembers(new MemberChange.Remove(id), known.born(), true))
+                        : remove(id, true, leaving),
+                failure -> failure);
+    }
+
+    int initialSize() {
+        return known.founders().size();
+    }
+
     CompletableFuture<CommandOutcome> propose(MemberChange change) {
         return propose(change, reconfigCheck == ReconfigCheck.ALL);
     }
 
     private CompletableFuture<CommandOutcome> propose(MemberChange change, boolean strict) {
         return switch (change) {
-            case MemberChange.Remove(long id)
-            when id == initial.self().id() ->
-                ifSafe(change, strict, command -> groupChanges.ofSelf(keyspace.propose(command), known.gone()));
-            case MemberChange.Remove(long id) ->
-                ifSafe(change, strict, keyspace::propose)
-                        .thenCompose(outcome ->
-                                groupChanges.await(group -> !group.members().contains(id), outcome));
+            case MemberChange.Remove(long id) -> remove(id, strict, keyspace::propose);
             case MemberChange.Promote(long id) ->
                 learners.ifInSync(id, () -> decide(change, strict))
                         .thenCompose(outcome ->
@@ -137,24 +148,36 @@ final class MembershipTasks {
         };
     }
 
+    private CompletableFuture<CommandOutcome> remove(long id, boolean strict, Proposal proposal) {
+        var change = new MemberChange.Remove(id);
+        return id == initial.self().id()
+                ? ifSafe(change, strict, command -> groupChanges.ofSelf(proposal.propose(command), known.gone()))
+                : ifSafe(change, strict, proposal)
+                        .thenCompose(outcome ->
+                                groupChanges.await(group -> !group.members().contains(id), outcome));
+    }
+
     private CompletableFuture<CommandOutcome> decide(MemberChange change, boolean strict) {
         return keyspace.propose(new Command.ChangeMembers(change, known.born(), strict));
     }
 
-    private CompletableFuture<CommandOutcome> ifSafe(
-            MemberChange change, boolean strict, Function<Command, CompletableFuture<CommandOutcome>> proposal) {
+    private CompletableFuture<CommandOutcome> ifSafe(MemberChange change, boolean strict, Proposal proposal) {
         long subject = change instanceof MemberChange.Remove(long id) ? id : 0;
         return keyspace.barrier()
                 .thenCompose(failure -> failure.isPresent()
                         ? CompletableFuture.<CommandOutcome>completedFuture(failure.get())
                         : rollCall.until(subject, attendance -> judge(change, strict, attendance))
                                 .thenCompose(checked -> checked.map(done -> done.verdict() == MemberVerdict.DONE
-                                                ? proposal.apply(done.command())
+                                                ? proposal.propose(done.command())
                                                 : reject(change, done.verdict()))
                                         .orElseGet(() -> CompletableFuture.completedFuture(RaftFailures.STOPPED))));
     }
 
-    private record Checked(MemberVerdict verdict, Command command) {}
+    private interface Proposal {
+        CompletableFuture<CommandOutcome> propose(Command.ChangeMembers checked);
+    }
+
+    private record Checked(MemberVerdict verdict, Command.ChangeMembers command) {}
 
     private Optional<Checked> judge(MemberChange change, boolean strict, RollCall.Attendance attendance) {
         var guard = new QuorumGuard(

@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
+import io.muster.keyspace.server.bootstrap.KnownCluster;
 import io.muster.keyspace.server.bootstrap.SrvCluster;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.JoinSettings;
@@ -76,24 +77,10 @@ final class ClusterStart {
 
     private static Optional<List<String>> runningCluster(ServerConfig config, ClientTls tls)
             throws StartFailure, InterruptedException {
-        Optional<InitialCluster> initial =
-                switch (config.source()) {
-                    case ClusterSource.Listed listed -> Optional.of(listed.cluster());
-                    case ClusterSource.DnsRecords recorded -> Optional.of(lookUp(config, recorded));
-                    case ClusterSource.Token token -> TokenDiscovery.peek(config, token);
-                    case ClusterSource.Discovery discovered -> {
-                        try (WebClient http = BootstrapHttp.open(Optional.ofNullable(discovered.proxy()))) {
-                            yield DiscoveryJoin.peek(
-                                    http, Thread::sleep, LOG::info, discovered.url(), config.member(0));
-                        } catch (IllegalArgumentException e) {
-                            throw new StartFailure(String.valueOf(e.getMessage()), e);
-                        }
-                    }
-                    case ClusterSource.Alone _, ClusterSource.V04Peers _ ->
-                        throw new StartFailure(
-                                "cannot join: --join=auto needs --initial-cluster or the discovery of etcd 2 or 3; set one, or name client URLs in --join");
-                };
-        return initial.isEmpty() ? Optional.empty() : AutoJoin.find(config, initial.get(), tls);
+        Optional<KnownCluster> known = ClusterLookup.peek(config);
+        return known.isEmpty()
+                ? Optional.empty()
+                : AutoJoin.find(config, known.get().initial(), tls);
     }
 
     private static StartRole founded(ServerConfig config, ClientTls tls) throws StartFailure, InterruptedException {

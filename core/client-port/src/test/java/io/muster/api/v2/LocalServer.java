@@ -233,6 +233,16 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> leave(long id) {
+        return change(new MemberChange.Remove(id));
+    }
+
+    @Override
+    public int targetSize() {
+        return 1;
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> changeForV3(MemberChange change) {
         return change(change);
     }

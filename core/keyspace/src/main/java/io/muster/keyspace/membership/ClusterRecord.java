@@ -15,13 +15,17 @@ import org.pcollections.TreePMap;
 /// @param restoredIndex the index at which the store continued after the last restore or forced start; 0 without one
 /// @param repair the grant of the member that is being repaired
 /// @param mode the etcd that the cluster behaves as
+/// @param plan the target size and the latest join
+/// @param tokenCredential lets the leader publish the members' addresses at the discovery token; empty for none
 public record ClusterRecord(
         int version,
         PSortedMap<Long, Integer> supported,
         long historyId,
         long restoredIndex,
         RepairGrant repair,
-        ClusterMode mode) {
+        ClusterMode mode,
+        MemberPlan plan,
+        String tokenCredential) {
     /// The `restoredIndex` of a restored store that has not applied an entry yet.
     public static final long RESTORE_PENDING = -1;
 
@@ -33,9 +37,9 @@ public record ClusterRecord(
 
     public static final ClusterRecord INITIAL = new ClusterRecord(FIRST_VERSION, byId(Map.of()), 0, 0);
 
-    /// A record without a repair or a mode.
+    /// A record without the facts of cluster version 4.
     public ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex) {
-        this(version, supported, historyId, restoredIndex, RepairGrant.NONE, ClusterMode.UNSET);
+        this(version, supported, historyId, restoredIndex, RepairGrant.NONE, ClusterMode.UNSET, MemberPlan.NONE, "");
     }
 
     /// Sorts by member ID, so that equal maps have equal encodings.
@@ -46,23 +50,39 @@ public record ClusterRecord(
     /// Records what all members support, and raises the version to the minimum.
     public ClusterRecord withSupported(Map<Long, Integer> versions) {
         int minimum = versions.values().stream().min(Integer::compare).orElse(version);
-        return new ClusterRecord(Math.max(version, minimum), byId(versions), historyId, restoredIndex, repair, mode);
+        return new ClusterRecord(
+                Math.max(version, minimum),
+                byId(versions),
+                historyId,
+                restoredIndex,
+                repair,
+                mode,
+                plan,
+                tokenCredential);
     }
 
     public ClusterRecord withRepair(RepairGrant grant) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, grant, mode);
+        return new ClusterRecord(version, supported, historyId, restoredIndex, grant, mode, plan, tokenCredential);
     }
 
     public ClusterRecord withMode(ClusterMode other) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, other);
+        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, other, plan, tokenCredential);
+    }
+
+    public ClusterRecord withPlan(MemberPlan other) {
+        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, mode, other, tokenCredential);
+    }
+
+    public ClusterRecord withTokenCredential(String other) {
+        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, mode, plan, other);
     }
 
     public ClusterRecord withHistory(long id) {
-        return new ClusterRecord(version, supported, id, restoredIndex, repair, mode);
+        return new ClusterRecord(version, supported, id, restoredIndex, repair, mode, plan, tokenCredential);
     }
 
     public ClusterRecord restoredAt(long index) {
-        return new ClusterRecord(version, supported, historyId, index, repair, mode);
+        return new ClusterRecord(version, supported, historyId, index, repair, mode, plan, tokenCredential);
     }
 
     /// Whether the next entry bumps the index.
@@ -72,6 +92,8 @@ public record ClusterRecord(
 
     /// The record of another cluster that starts from this cluster's data, which may need this version.
     public ClusterRecord forNewCluster() {
-        return new ClusterRecord(version, INITIAL.supported, 0, restoredIndex).withMode(mode);
+        return new ClusterRecord(version, INITIAL.supported, 0, restoredIndex)
+                .withMode(mode)
+                .withTokenCredential(tokenCredential);
     }
 }

@@ -19,6 +19,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.MemberVerdict;
 import io.muster.keyspace.membership.RepairGrant;
 import java.time.Duration;
@@ -205,6 +206,10 @@ public final class Store {
             case Command.PublishMember publish -> publish(publish.member());
             case Command.ChangeAccess change -> changeAccess(change.change());
             case Command.ChangeMembers change -> changeMembers(change);
+            case Command.Admit admit -> admit(admit);
+            case Command.Leave leave -> leave(leave);
+            case Command.SetTokenCredential(String credential) ->
+                settle(cluster.tokenCredential().isEmpty() ? cluster.withTokenCredential(credential) : cluster);
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
             case Command.V3 _ -> done();
@@ -291,7 +296,7 @@ public final class Store {
         return done();
     }
 
-    private CommandOutcome changeMembers(Command.ChangeMembers change) {
+    private MembershipOutcome changeMembers(Command.ChangeMembers change) {
         State s = state;
         ClusterMembers.Ruling ruling = s.members.knowing(change.founders()).decide(change.change(), change.strict());
         if (ruling.verdict() == MemberVerdict.DONE) {
@@ -302,20 +307,31 @@ public final class Store {
                         case MemberChange.Add _, MemberChange.AddLearner _, MemberChange.Promote _ -> s.root;
                         case MemberChange.Move move ->
                             members.member(move.id()).map(machines()::with).orElse(s.root);
-                        case MemberChange.Remove remove ->
-                            s.members
-                                    .member(remove.id())
-                                    .map(machines()::without)
-                                    .orElse(s.root);
-                        case MemberChange.RemoveVoter remove ->
-                            s.members
-                                    .member(remove.id())
-                                    .map(machines()::without)
-                                    .orElse(s.root);
-                        case MemberChange.KeepOnly _ -> machines().withoutAll(s.members, members);
+                        case MemberChange.Remove _, MemberChange.RemoveVoter _, MemberChange.KeepOnly _ ->
+                            machines().afterRemoval(s.members, members, cluster.plan());
                     });
         }
         return new MembershipOutcome(ruling.verdict(), state.index);
+    }
+
+    private MembershipOutcome admit(Command.Admit admit) {
+        ClusterMembers before = state.members.knowing(admit.founders());
+        MemberPlan.Ruling ruling = cluster.plan().admit(admit.admission(), before, admit.initialSize());
+        if (ruling.verdict() == MemberVerdict.DONE) {
+            cluster = cluster.withPlan(ruling.plan());
+            settle(ruling.members(), machines().withoutAll(state.members, ruling.members()));
+        }
+        return new MembershipOutcome(ruling.verdict(), state.index);
+    }
+
+    private MembershipOutcome leave(Command.Leave leave) {
+        boolean learner = state.members.learners().contains(leave.id());
+        MembershipOutcome outcome = changeMembers(leave.removal());
+        if (!learner && state.members.removed().contains(leave.id())) {
+            cluster = cluster.withPlan(cluster.plan().without(leave.id(), state.members, leave.initialSize()));
+            return new MembershipOutcome(MemberVerdict.DONE, state.index);
+        }
+        return outcome;
     }
 
     private Outcome adopt(Command.Adopt adopted) {

@@ -4,6 +4,7 @@ import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
@@ -29,8 +30,7 @@ record V04Machines(Tree.Directory root, long index, Instant time, ExpiryQueue ex
         return settle(writes(configured).set(machine), configured);
     }
 
-    /// The tree without a removed member.
-    Tree.Directory without(MemberInfo member) {
+    private Tree.Directory without(MemberInfo member) {
         return isNameable(member)
                 ? settle(
                         new DeleteCommands(root, index, time).delete(new Command.Delete(key(member), false, false)),
@@ -47,6 +47,16 @@ record V04Machines(Tree.Directory root, long index, Instant time, ExpiryQueue ex
             }
         }
         return left;
+    }
+
+    /// The same, but the successor of a removed member keeps its entry, although it may have the same name.
+    Tree.Directory afterRemoval(ClusterMembers before, ClusterMembers after, MemberPlan plan) {
+        Tree.Directory left = withoutAll(before, after);
+        return plan.predecessor(before)
+                .filter(old -> after.member(old.id()).isEmpty())
+                .flatMap(_ -> after.member(plan.newcomer()))
+                .map(new V04Machines(left, index, time, expiries)::with)
+                .orElse(left);
     }
 
     private static boolean isNameable(MemberInfo member) {

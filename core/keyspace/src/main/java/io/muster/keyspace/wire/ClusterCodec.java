@@ -1,7 +1,10 @@
 package io.muster.keyspace.wire;
 
+import io.muster.keyspace.Command;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +42,39 @@ final class ClusterCodec {
         } catch (IllegalArgumentException e) {
             throw in.malformed("has a mode of unknown format");
         }
+    }
+
+    static void writePlan(ByteWriter out, MemberPlan plan) {
+        out.number(plan.targetSize())
+                .number(plan.newcomer())
+                .number(plan.replaces())
+                .number(plan.lastLeft());
+    }
+
+    static MemberPlan readPlan(ByteReader in) {
+        return new MemberPlan(clusterSize(in), in.number(), in.number(), in.number());
+    }
+
+    static void writeAdmit(ByteWriter out, Command.Admit admit) {
+        Admission admission = admit.admission();
+        MemberCodec.write(out, admission.member());
+        out.number(admission.replaces()).number(admission.previous());
+        out.flag(admission.abandons()).flag(admission.grows());
+        out.list(admit.founders(), MemberCodec::write);
+        out.number(admit.initialSize());
+    }
+
+    static Command.Admit readAdmit(ByteReader in) {
+        var admission = new Admission(MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag());
+        return new Command.Admit(admission, in.list(MemberCodec::read), clusterSize(in));
+    }
+
+    static int clusterSize(ByteReader in) {
+        long size = in.number();
+        if (size < 0 || size > Integer.MAX_VALUE) {
+            throw in.malformed("has the invalid cluster size " + size);
+        }
+        return (int) size;
     }
 
     static void writeVersions(ByteWriter out, Map<Long, Integer> versions) {

@@ -32,6 +32,9 @@ final class CommandCodec {
     private static final int BEGIN_REPAIR = 20;
     private static final int END_REPAIR = 21;
     private static final int MERGE_MODE = 22;
+    private static final int ADMIT = 23;
+    private static final int LEAVE = 24;
+    private static final int SET_TOKEN_CREDENTIAL = 25;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -84,6 +87,12 @@ final class CommandCodec {
             case Command.BeginRepair c -> ClusterCodec.writeGrant(out.octet(BEGIN_REPAIR), c.grant());
             case Command.EndRepair c -> ClusterCodec.writeGrant(out.octet(END_REPAIR), c.grant());
             case Command.MergeMode c -> ClusterCodec.writeMode(out.octet(MERGE_MODE), c.mode());
+            case Command.Admit c -> ClusterCodec.writeAdmit(out.octet(ADMIT), c);
+            case Command.Leave c -> {
+                MemberCodec.writeChange(out.octet(LEAVE).number(c.id()), c.removal());
+                out.number(c.initialSize());
+            }
+            case Command.SetTokenCredential c -> out.octet(SET_TOKEN_CREDENTIAL).string(c.credential());
             case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
         }
     }
@@ -119,6 +128,9 @@ final class CommandCodec {
             case BEGIN_REPAIR -> new Command.BeginRepair(ClusterCodec.readGrant(in));
             case END_REPAIR -> new Command.EndRepair(ClusterCodec.readGrant(in));
             case MERGE_MODE -> new Command.MergeMode(ClusterCodec.readMode(in));
+            case ADMIT -> ClusterCodec.readAdmit(in);
+            case LEAVE -> new Command.Leave(in.number(), MemberCodec.readChange(in), ClusterCodec.clusterSize(in));
+            case SET_TOKEN_CREDENTIAL -> new Command.SetTokenCredential(in.string());
             case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());
             default -> throw in.malformed("has a command of unknown kind " + kind);
         };

@@ -5,6 +5,7 @@ import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.Store;
@@ -38,6 +39,9 @@ public final class SnapshotCodec {
 
     /// The format of a cluster that has recorded its mode, which follows the grant.
     private static final int WITH_MODE = 7;
+
+    /// The format of a cluster that has a [MemberPlan] or a token credential, which follow the mode.
+    private static final int WITH_PLAN = 8;
 
     private static final int PIECE = 1 << 16;
 
@@ -89,9 +93,17 @@ public final class SnapshotCodec {
         if (format >= WITH_MODE) {
             ClusterCodec.writeMode(out, image.cluster().mode());
         }
+        if (format >= WITH_PLAN) {
+            ClusterCodec.writePlan(out, image.cluster().plan());
+            out.string(image.cluster().tokenCredential());
+        }
     }
 
     private static int format(StoreImage image) {
+        if (!image.cluster().plan().equals(MemberPlan.NONE)
+                || !image.cluster().tokenCredential().isEmpty()) {
+            return WITH_PLAN;
+        }
         if (!image.cluster().mode().equals(ClusterMode.UNSET)) {
             return WITH_MODE;
         }
@@ -102,7 +114,7 @@ public final class SnapshotCodec {
     }
 
     static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, WITH_MODE);
+        int version = in.version(WITHOUT_ACCESS, WITH_PLAN);
         ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
@@ -122,6 +134,9 @@ public final class SnapshotCodec {
         }
         if (version >= WITH_MODE) {
             cluster = cluster.withMode(ClusterCodec.readMode(in));
+        }
+        if (version >= WITH_PLAN) {
+            cluster = cluster.withPlan(ClusterCodec.readPlan(in)).withTokenCredential(in.string());
         }
         var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();

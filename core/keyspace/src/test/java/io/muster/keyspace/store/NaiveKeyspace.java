@@ -125,9 +125,11 @@ final class NaiveKeyspace {
                 yield outcome;
             }
             case Command.BumpIndex _ -> throw new UnsupportedOperationException("the model has no restores");
+            case Command.Admit _, Command.Leave _ -> throw new UnsupportedOperationException("the model has no plan");
             case Command.SetVersions _,
                     Command.BeginRepair _,
                     Command.MergeMode _,
+                    Command.SetTokenCredential _,
                     Command.EndRepair _,
                     Command.SetHistory _,
                     Command.V3 _ -> new Event(Action.GET, alone(Key.ROOT, time), null, index);

@@ -13,6 +13,7 @@ import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.access.Permissions;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberChange;
@@ -50,6 +51,12 @@ class EntryCodecTest {
             new Command.BeginRepair(new RepairGrant(-2, -9)),
             new Command.MergeMode(new ClusterMode(ClusterMode.Source.DATA, 306, true, 302, true, false)),
             new Command.EndRepair(new RepairGrant(7, 1)),
+            new Command.Admit(
+                    new Admission(new MemberInfo(-2, "", List.of("http://a:2380"), List.of()), -7, 9, true, false),
+                    List.of(new MemberInfo(-7, "", List.of("http://b:2380"), List.of())),
+                    3),
+            new Command.Leave(-3, new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true), 5),
+            new Command.SetTokenCredential("secret"),
             new Command.BumpIndex(),
             new Command.V3(new byte[] {0, -1, 7}),
             new Command.Adopt(

@@ -358,9 +358,15 @@ public final class WriteQueue {
                     Command.SetVersions _,
                     Command.BeginRepair _,
                     Command.MergeMode _,
+                    Command.SetTokenCredential _,
                     Command.EndRepair _,
                     Command.SetHistory _ -> 0;
-            case Command.PublishMember _, Command.ChangeAccess _, Command.ChangeMembers _, Command.Adopt _ -> 256;
+            case Command.PublishMember _,
+                    Command.ChangeAccess _,
+                    Command.ChangeMembers _,
+                    Command.Admit _,
+                    Command.Leave _,
+                    Command.Adopt _ -> 256;
             case Command.V3 c -> c.encoded().length;
             case Command.AsOf c -> sizeOf(c.command());
         };
