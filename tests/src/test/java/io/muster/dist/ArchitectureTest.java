@@ -41,7 +41,7 @@ class ArchitectureTest {
     private static final DescribedPredicate<JavaClass> STORES =
             in("keyspace", "mvcc").and(not(V3_DISK));
     private static final DescribedPredicate<JavaClass> CORE =
-            STORES.or(in("cloud-config")).or(resideInAnyPackage("io.muster.fleet.."));
+            STORES.or(in("cloud-config")).or(resideInAnyPackage("io.muster.fleet..", "io.muster.common.etcd"));
 
     static Set<String> modules() {
         return Reactor.modules();
@@ -178,6 +178,7 @@ class ArchitectureTest {
     void coresDoNoIo() {
         // a URI is only a value
         forbid(CORE, nameMatching("java\\.(io\\.File|nio\\.file\\.|nio\\.channels\\.|net\\.(?!URI)).*"));
+        forbid(in("cloud-config"), in("common").and(not(resideInAnyPackage("..common.etcd", "..common.flags"))));
         // parsers may read a stream that the caller opened
         forbid(in("keyspace"), nameMatching("java\\.(io\\.(?!IOException$|InputStream$|Serializable$)|net\\.).*"));
     }

@@ -3,6 +3,7 @@ package io.muster.dist;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.muster.agent.NodeAgent;
+import io.muster.common.etcd.V04Flags;
 import io.muster.etcdctl.Etcdctl;
 import io.muster.fleetctl.Fleetctl;
 import io.muster.host.process.StartFailure;
@@ -34,7 +35,7 @@ final class ProgramHelp {
 
     /// The `shortcuts` or `variables` of `--compat=0.4`, each with the flag that it stands for.
     static Map<String, String> etcd04Aliases(String kind) throws ReflectiveOperationException {
-        Object table = constant("io.muster.keyspace.server.config.V04Flags", "TABLE");
+        Object table = V04Flags.TABLE;
         Map<String, String> aliases = new TreeMap<>();
         ((Map<?, ?>) call(table.getClass(), table, kind))
                 .forEach((alias, flag) -> aliases.put(String.valueOf(alias), String.valueOf(flag)));

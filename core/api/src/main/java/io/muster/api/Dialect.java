@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The etcd generation whose behaviour a member follows where the generations differ: in the reading of
-/// requests, in responses, and in the meaning of flags ([EtcdFlags#of]). The stored data is the same in every
+/// requests, in responses, and in the meaning of flags. The stored data is the same in every
 /// dialect, so members of one cluster may have different ones.
 public enum Dialect {
     V0_4("0.4", "0.4.6", "0.4.6"),

@@ -1,8 +1,8 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.UrlSyntax;
 import io.muster.common.os.Reason;
-import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.member.cluster.InitialCluster;
@@ -106,7 +106,7 @@ final class BootstrapFlags {
         Optional<String> discovery = values.isGiven("discovery") ? discoveryUrl() : Optional.empty();
         List<String> peers = peers();
         for (String peer : peers) {
-            ServerUrl.faultInAddress(peer, false)
+            UrlSyntax.faultInAddress(peer, false)
                     .ifPresent(fault -> faults.accept("--peers has '" + peer + "': " + fault));
         }
         Duration pause = Duration.ofMillis(Math.round(values.seconds("retry-interval") * 1000));

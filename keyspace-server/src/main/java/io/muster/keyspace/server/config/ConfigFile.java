@@ -2,9 +2,11 @@ package io.muster.keyspace.server.config;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.Flag.Kind;
+import io.muster.common.etcd.FlagTable;
 import io.muster.common.flags.Booleans;
 import io.muster.common.os.Reason;
-import io.muster.keyspace.server.config.Flag.Kind;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigDecimal;

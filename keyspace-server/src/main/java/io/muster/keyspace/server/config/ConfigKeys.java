@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.FlagTable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

@@ -1,9 +1,13 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.EtcdFlags;
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.Flag.Kind;
+import io.muster.common.etcd.FlagTable;
+import io.muster.common.etcd.V04Flags;
 import io.muster.common.flags.Booleans;
 import io.muster.common.flags.FlagScanner;
-import io.muster.keyspace.server.config.Flag.Kind;
 import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -40,7 +44,7 @@ final class FlagValues {
     /// count as absent. As in etcd, `--config-file` replaces all other sources of etcd's flags.
     FlagValues(List<String> args, Map<String, String> environment) {
         dialect = dialect(args, environment);
-        table = EtcdFlags.of(dialect);
+        table = dialect == Dialect.V0_4 ? V04Flags.TABLE : EtcdFlags.TABLE;
         readArguments(new FlagScanner(args));
         Map<String, String> variables = new TreeMap<>(environment);
         String variable = Objects.requireNonNullElse(variables.remove(FILE_VARIABLE), "");

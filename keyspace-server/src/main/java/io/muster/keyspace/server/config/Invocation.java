@@ -14,7 +14,7 @@ public sealed interface Invocation {
     /// Report whether a server would start.
     record Check(ServerConfig config) implements Invocation {}
 
-    /// Print a text and exit with 0.
+    /// Print the help or the version and exit with 0.
     record Print(String text) implements Invocation {}
 
     /// Reads a command line and the environment.

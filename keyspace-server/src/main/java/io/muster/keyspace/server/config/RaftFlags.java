@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.Flag;
 import io.muster.common.flags.Durations;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.member.RaftSettings;

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.UrlSyntax;
 import io.muster.http.server.HttpServerSetup.Traffic;
 import io.muster.http.server.ServerUrl;
 import java.util.List;
@@ -112,7 +113,7 @@ public record ServerAddresses(
             }
             refuseBoth(urls, bindAddress);
             String place = values.text(bindAddress);
-            String port = ServerUrl.hasPort(place)
+            String port = UrlSyntax.hasPort(place)
                     ? ""
                     : ":" + ServerUrl.parse("http://" + values.text(address)).port();
             return List.of(ServerUrl.parse(scheme(kind) + place + port));

@@ -1,12 +1,13 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.common.etcd.Etcd3Flags;
+import io.muster.common.etcd.Flag;
 import io.muster.common.tls.TlsFiles;
 import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.RevocationList;
 import io.muster.http.tls.TlsProtocols;
 import io.muster.http.tls.TlsRules;
 import io.muster.http.tls.TlsSettings;
-import io.muster.keyspace.server.config.Flag.Kind;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -23,25 +24,6 @@ record TlsFlags(FlagValues values, List<String> faults) {
     private static final String VALIDITY = "self-signed-cert-validity";
     // The longest period that etcd can represent.
     private static final int MAX_YEARS = 292;
-
-    /// The TLS flags that etcd 3.3 to 3.6 added.
-    static final List<Flag> LATER = List.of(
-            text("client-crl-file", "revocation list (CRL) for client certificates"),
-            text("client-cert-allowed-cn", "comma-separated common names; a client certificate must have one"),
-            text("client-cert-allowed-hostname", "comma-separated SANs; a client certificate must match one"),
-            text("client-cert-file", "certificate that a proxy presents to members (default: --cert-file)"),
-            text("client-key-file", "private key for --client-cert-file"),
-            text("peer-crl-file", "revocation list (CRL) for peer certificates"),
-            text("peer-cert-allowed-cn", "comma-separated common names; a peer certificate must have one"),
-            text("peer-cert-allowed-hostname", "comma-separated SANs; a peer certificate must match one"),
-            text("peer-client-cert-file", "certificate for outgoing peer connections (default: --peer-cert-file)"),
-            text("peer-client-key-file", "private key for --peer-client-cert-file"),
-            flag(SKIP_SAN, new Kind.Switch(), "false", "do not match a peer's address against its certificate"),
-            flag("experimental-" + SKIP_SAN, new Kind.Switch(), "false", "same as --" + SKIP_SAN),
-            text("cipher-suites", "comma-separated cipher suites for TLS 1.2, by their names in Go"),
-            flag("tls-min-version", new Kind.Text(), "TLS1.2", "minimum TLS version: TLS1.2 or TLS1.3"),
-            text("tls-max-version", "maximum TLS version: TLS1.2 or TLS1.3"),
-            flag(VALIDITY, new Kind.Count(), "1", "validity of new self-signed certificates in years"));
 
     /// The other implemented flags that only a configuration for etcd 3 has.
     private static final List<String> ETCD3 = List.of(
@@ -82,7 +64,7 @@ record TlsFlags(FlagValues values, List<String> faults) {
     /// The flags that only a configuration for etcd 3 has.
     static Stream<String> etcd3Flags() {
         // etcd has no --enable-v3, so that flag says nothing about the version that the settings were written for.
-        Stream<String> listed = Stream.concat(LATER.stream(), Etcd3Flags.all().stream())
+        Stream<String> listed = Stream.concat(Etcd3Flags.tls().stream(), Etcd3Flags.all().stream())
                 .map(Flag::name)
                 .filter(name -> !name.equals("enable-v3"));
         return Stream.concat(ETCD3.stream(), listed);
@@ -194,13 +176,5 @@ record TlsFlags(FlagValues values, List<String> faults) {
 
     private static String pair(String prefix) {
         return "--" + prefix + "cert-file and --" + prefix + "key-file";
-    }
-
-    private static Flag text(String name, String about) {
-        return flag(name, new Kind.Text(), "", about);
-    }
-
-    private static Flag flag(String name, Kind kind, String preset, String about) {
-        return new Flag(name, kind, preset, Flag.Use.OBEYED, about);
     }
 }

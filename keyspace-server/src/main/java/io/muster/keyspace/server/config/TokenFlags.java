@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.common.etcd.Flag;
 import io.muster.common.flags.Durations;
 import io.muster.common.tls.TlsFiles;
 import io.muster.keyspace.server.bootstrap.ClusterSource;

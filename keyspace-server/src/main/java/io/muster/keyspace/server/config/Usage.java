@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.FlagTable;
 import java.util.stream.Collectors;
 
 /// The text of `--help`, created from the table of flags.

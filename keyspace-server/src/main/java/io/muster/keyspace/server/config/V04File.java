@@ -3,6 +3,8 @@ package io.muster.keyspace.server.config;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.FlagTable;
 import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.nio.file.Files;

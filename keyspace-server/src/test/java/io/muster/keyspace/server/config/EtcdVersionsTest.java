@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.muster.keyspace.server.config.Flag.Kind;
+import io.muster.common.etcd.EtcdFlags;
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.Flag.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.EtcdFlags;
+import io.muster.common.etcd.Flag;
+import io.muster.common.etcd.V04Flags;
 import io.muster.host.process.StartFailure;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +31,9 @@ class StrictParsingTest {
         assertRefused("surplus", Map.of(), compat, "surplus");
         assertRefused("bogus", Map.of(), compat, "--bogus");
         assertEquals(Dialect.of(dialect), new FlagValues(List.of("--name", "--compat", compat), Map.of()).dialect());
-        for (Flag flag : EtcdFlags.of(Dialect.of(dialect)).byName().values()) {
+        for (Flag flag : (dialect.equals("0.4") ? V04Flags.TABLE : EtcdFlags.TABLE)
+                .byName()
+                .values()) {
             if (flag.kind() instanceof Flag.Kind.Switch) {
                 assertRefused("\"ture\"", Map.of(), compat, "--" + flag.name() + "=ture");
                 assertRefused("\"ture\"", Map.of(flag.variable(), "ture"), compat);

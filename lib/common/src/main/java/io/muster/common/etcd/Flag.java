@@ -1,8 +1,7 @@
-package io.muster.keyspace.server.config;
+package io.muster.common.etcd;
 
 import io.muster.common.flags.Booleans;
 import io.muster.common.flags.Durations;
-import io.muster.http.server.ServerUrl;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
@@ -13,9 +12,9 @@ import java.util.Optional;
 ///
 /// @param preset the default as the user would type it; empty when there is none or another flag decides
 /// @param use whether this build uses the flag
-record Flag(String name, Kind kind, String preset, Use use, String about) {
+public record Flag(String name, Kind kind, String preset, Use use, String about) {
     /// The kind of values that a flag accepts. Malformed values are rejected from every source.
-    sealed interface Kind {
+    public sealed interface Kind {
         record Text() implements Kind {}
 
         /// Text that no log may show.
@@ -32,7 +31,7 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
 
         /// A time with its unit, such as `500ms`.
         record Timespan() implements Kind {
-            static final Duration MAX = Duration.ofDays(30);
+            public static final Duration MAX = Duration.ofDays(30);
         }
 
         /// Any duration in Go's notation, including `0`.
@@ -45,7 +44,7 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
 
         /// `Name=true`, several separated by commas.
         record FeatureGates() implements Kind {
-            static final String INITIAL_CHECK = "InitialCorruptCheck";
+            public static final String INITIAL_CHECK = "InitialCorruptCheck";
             static final List<String> NAMES = List.of(
                     "AllAlpha",
                     "AllBeta",
@@ -60,7 +59,7 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
                     "TxnModeWriteWithSharedBuffer");
 
             /// Whether a valid list turns a gate on. The last mention counts.
-            static boolean isOn(String list, String name) {
+            public static boolean isOn(String list, String name) {
                 boolean on = false;
                 for (String gate : list.split(",", -1)) {
                     String[] parts = gate.split("=", 2);
@@ -101,7 +100,7 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
     }
 
     /// The effect of a flag.
-    enum Use {
+    public enum Use {
         OBEYED,
         /// Accepted without effect, and named in a warning.
         WITHOUT_EFFECT,
@@ -111,12 +110,12 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
     }
 
     /// The environment variable of this flag.
-    String variable() {
+    public String variable() {
         return "ETCD_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
     /// The value, with Go's `0x10`, `0o20`, `0b10000` and `1_000` as decimal numbers if the flag takes one.
-    String decimal(String value) {
+    public String decimal(String value) {
         if (!(kind instanceof Kind.Count || kind instanceof Kind.Matching)
                 || !value.matches(
                         "(?i)[0-9]{1,3}(_[0-9]{1,3}){1,9}|0x[0-9a-f_]{0,30}[0-9a-f]|0o[0-7]{1,22}|0b[01]{1,64}")) {
@@ -132,7 +131,7 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
     }
 
     /// The reason why the flag cannot have this value; empty when it can.
-    Optional<String> fault(String value) {
+    public Optional<String> fault(String value) {
         if (use == Use.REFUSED) {
             boolean isDefault = kind instanceof Kind.Matching form ? value.matches(form.form()) : value.equals(preset);
             return faultUnless(value.isEmpty() || isDefault, "--" + name + " is not supported: " + about);
@@ -156,8 +155,8 @@ record Flag(String name, Kind kind, String preset, Use use, String about) {
             case Kind.FeatureGates _ -> faultInGates(value);
             case Kind.Choice choice ->
                 faultUnless(choice.words().contains(value), "use one of " + String.join(", ", choice.words()));
-            case Kind.Urls _ -> ServerUrl.faultInUrls(value);
-            case Kind.Address address -> ServerUrl.faultInAddress(value, address.bare());
+            case Kind.Urls _ -> UrlSyntax.faultInUrls(value);
+            case Kind.Address address -> UrlSyntax.faultInAddress(value, address.bare());
             case Kind.Refused refused ->
                 Optional.of("flag \"-" + name + "\" is no longer supported; " + refused.remedy());
         };

@@ -1,4 +1,4 @@
-package io.muster.keyspace.server.config;
+package io.muster.common.etcd;
 
 import java.util.Collections;
 import java.util.HashMap;
@@ -11,8 +11,8 @@ import java.util.Optional;
 ///
 /// @param shortcuts alternative names of some flags
 /// @param variables alternative variables of some flags
-record FlagTable(Map<String, Flag> byName, Map<String, String> shortcuts, Map<String, String> variables) {
-    FlagTable {
+public record FlagTable(Map<String, Flag> byName, Map<String, String> shortcuts, Map<String, String> variables) {
+    public FlagTable {
         byName = Collections.unmodifiableMap(new LinkedHashMap<>(byName));
         shortcuts = Map.copyOf(shortcuts);
         variables = Map.copyOf(variables);
@@ -26,12 +26,12 @@ record FlagTable(Map<String, Flag> byName, Map<String, String> shortcuts, Map<St
     }
 
     /// The flag with this name or shortcut.
-    Optional<Flag> named(String name) {
+    public Optional<Flag> named(String name) {
         return Optional.ofNullable(byName.get(shortcuts.getOrDefault(name, name)));
     }
 
     /// The flags by their variables.
-    Map<String, Flag> byVariable() {
+    public Map<String, Flag> byVariable() {
         Map<String, Flag> byVariable = new HashMap<>();
         byName.values().forEach(flag -> byVariable.put(flag.variable(), flag));
         variables.forEach((variable, name) -> named(name).ifPresent(flag -> byVariable.put(variable, flag)));

@@ -1,20 +1,21 @@
-package io.muster.keyspace.server.config;
+package io.muster.common.etcd;
 
-import io.muster.keyspace.server.config.Flag.Kind;
-import io.muster.keyspace.server.config.Flag.Use;
+import io.muster.common.etcd.Flag.Kind;
+import io.muster.common.etcd.Flag.Use;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The flags of etcd 3.0 to 3.6 for features that Muster lacks or implements differently. Those for corruption checks
-/// apply to Muster's own checks. Others that only tune are accepted with a warning. Those that affect access or the
-/// location of data are refused, unless they have their default value.
-final class Etcd3Flags {
+/// The flags that etcd 3.0 to 3.6 added for TLS, and for features that Muster lacks or implements differently. Those
+/// for corruption checks apply to Muster's own checks. Others that only tune are accepted with a warning. Those that
+/// affect access or the location of data are refused, unless they have their default value.
+public final class Etcd3Flags {
     private static final Kind TEXT = new Kind.Text();
     private static final Kind SWITCH = new Kind.Switch();
     private static final Kind COUNT = new Kind.Count();
     private static final Kind INTERVAL = new Kind.Interval();
     private static final Kind INTEGER = new Kind.Matching("[+-]?[0-9]{1,19}", "use a whole number");
 
+    private static final String SKIP_SAN = "peer-skip-client-san-verification";
     private static final String BACKEND = "tunes etcd's bbolt storage; Muster uses RocksDB";
     private static final String LEASES = "Muster always stores lease checkpoints";
     private static final String CHECKS = "tunes etcd's checks after v3 compactions; Muster always checks its data";
@@ -25,8 +26,30 @@ final class Etcd3Flags {
 
     private Etcd3Flags() {}
 
-    static List<Flag> all() {
-        return Stream.of(V3Flags.all(), checks(), refused(), tuning(), graduated(), experimental())
+    /// The TLS flags that etcd 3.3 to 3.6 added.
+    public static List<Flag> tls() {
+        return List.of(
+                text("client-crl-file", "revocation list (CRL) for client certificates"),
+                text("client-cert-allowed-cn", "comma-separated common names; a client certificate must have one"),
+                text("client-cert-allowed-hostname", "comma-separated SANs; a client certificate must match one"),
+                text("client-cert-file", "certificate that a proxy presents to members (default: --cert-file)"),
+                text("client-key-file", "private key for --client-cert-file"),
+                text("peer-crl-file", "revocation list (CRL) for peer certificates"),
+                text("peer-cert-allowed-cn", "comma-separated common names; a peer certificate must have one"),
+                text("peer-cert-allowed-hostname", "comma-separated SANs; a peer certificate must match one"),
+                text("peer-client-cert-file", "certificate for outgoing peer connections (default: --peer-cert-file)"),
+                text("peer-client-key-file", "private key for --peer-client-cert-file"),
+                obeyed(SKIP_SAN, SWITCH, "false", "do not match a peer's address against its certificate"),
+                obeyed("experimental-" + SKIP_SAN, SWITCH, "false", "same as --" + SKIP_SAN),
+                text("cipher-suites", "comma-separated cipher suites for TLS 1.2, by their names in Go"),
+                obeyed("tls-min-version", TEXT, "TLS1.2", "minimum TLS version: TLS1.2 or TLS1.3"),
+                text("tls-max-version", "maximum TLS version: TLS1.2 or TLS1.3"),
+                obeyed("self-signed-cert-validity", COUNT, "1", "validity of new self-signed certificates in years"));
+    }
+
+    /// All others, including those of the v3 API.
+    public static List<Flag> all() {
+        return Stream.of(V3ApiFlags.all(), checks(), refused(), tuning(), graduated(), experimental())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -110,6 +133,14 @@ final class Etcd3Flags {
                 ignored("experimental-enable-lease-checkpoint-persist", SWITCH, LEASES),
                 ignored("experimental-stop-grpc-service-on-defrag", SWITCH, "defragmentation never blocks"),
                 ignored("experimental-txn-mode-write-with-shared-buffer", SWITCH, BACKEND));
+    }
+
+    private static Flag text(String name, String about) {
+        return obeyed(name, TEXT, "", about);
+    }
+
+    private static Flag obeyed(String name, Kind kind, String preset, String about) {
+        return new Flag(name, kind, preset, Use.OBEYED, about);
     }
 
     private static Flag ignored(String name, Kind kind, String about) {

@@ -1,20 +1,20 @@
-package io.muster.keyspace.server.config;
+package io.muster.common.etcd;
 
-import io.muster.keyspace.server.config.Flag.Kind;
-import io.muster.keyspace.server.config.Flag.Use;
+import io.muster.common.etcd.Flag.Kind;
+import io.muster.common.etcd.Flag.Use;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /// The flags of `--compat=0.4`. Those that etcd 2.3 ignores or rejects work as in 0.4, and the short names
 /// exist. Source: `configuration.md` of etcd 0.4.
-final class V04Flags {
+public final class V04Flags {
     private static final Kind TEXT = new Kind.Text();
     private static final Kind SWITCH = new Kind.Switch();
     private static final Kind COUNT = new Kind.Count();
     private static final Kind SECONDS = new Kind.Seconds();
 
-    static final FlagTable TABLE = FlagTable.of(
+    public static final FlagTable TABLE = FlagTable.of(
             Stream.concat(EtcdFlags.ALL.stream(), own().stream()).toList(),
             Map.ofEntries(
                     Map.entry("C", "peers"),

@@ -1,8 +1,7 @@
-package io.muster.keyspace.server.config;
+package io.muster.common.etcd;
 
-import io.muster.api.Dialect;
-import io.muster.keyspace.server.config.Flag.Kind;
-import io.muster.keyspace.server.config.Flag.Use;
+import io.muster.common.etcd.Flag.Kind;
+import io.muster.common.etcd.Flag.Use;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,13 +19,13 @@ public final class EtcdFlags {
 
     private static final String PEERS_REMEDY = "name the founders with --initial-cluster, or use --compat=0.4";
 
-    static final List<Flag> ALL = Stream.of(
+    public static final List<Flag> ALL = Stream.of(
                     member(),
                     clustering(),
                     discovery(),
                     proxy(),
                     security(),
-                    TlsFlags.LATER,
+                    Etcd3Flags.tls(),
                     logging(),
                     others(),
                     bygone(),
@@ -35,7 +34,7 @@ public final class EtcdFlags {
             .toList();
 
     /// The flags that no etcd has. They also apply together with a configuration file.
-    static final Set<String> MUSTER_ONLY = Set.of(
+    public static final Set<String> MUSTER_ONLY = Set.of(
             "check-config",
             "client-timeout",
             "client-cert-allowed-cn",
@@ -58,17 +57,10 @@ public final class EtcdFlags {
             "no-ui",
             "watch-history");
 
-    private static final FlagTable TABLE = FlagTable.of(ALL, Map.of(), Map.of());
+    /// The flags without `--compat=0.4`, which has [V04Flags#TABLE].
+    public static final FlagTable TABLE = FlagTable.of(ALL, Map.of(), Map.of());
 
     private EtcdFlags() {}
-
-    /// The flags of that etcd generation.
-    static FlagTable of(Dialect dialect) {
-        return switch (dialect) {
-            case V0_4 -> V04Flags.TABLE;
-            case V2_3, V3_4, V3_5, V3_6, V3_7 -> TABLE;
-        };
-    }
 
     private static List<Flag> member() {
         return List.of(
@@ -215,7 +207,7 @@ public final class EtcdFlags {
         return List.of(
                 obeyed(
                         "compat",
-                        new Kind.Choice(Dialect.words()),
+                        new Kind.Choice(List.of("0.4", "2.3", "3.4", "3.5", "3.6", "3.7")),
                         "2.3",
                         "etcd version to emulate instead of the cluster's: 0.4, 2.3, or 3.4 to 3.7"),
                 obeyed(
