@@ -6,6 +6,7 @@ import io.muster.common.tls.UnusableTls;
 import io.muster.http.server.FileDescriptors;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.storage.DataDir;
+import io.muster.storage.RemovalMark;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.net.URI;
@@ -131,7 +132,7 @@ public final class MusterCluster implements AutoCloseable {
         }
     }
 
-    // A member that was removed in an earlier run learns that from the others, and stops during the start.
+    // A member that was removed while it was stopped learns that from the others, and stops during the start.
     private void dropRemovedMembers() {
         for (MusterMember member : members()) {
             if (!member.isRunning()) {
@@ -276,7 +277,7 @@ public final class MusterCluster implements AutoCloseable {
             try {
                 MusterCluster cluster = new MusterCluster(new ClusterDirectory(directory), timeout);
                 try {
-                    configure(cluster).forEach(config -> cluster.members.add(new MusterMember(config)));
+                    withoutRemoved(configure(cluster)).forEach(config -> cluster.members.add(new MusterMember(config)));
                     cluster.awaitReady();
                     cluster.dropRemovedMembers();
                     cluster.requireInitialMembers();
@@ -292,6 +293,14 @@ public final class MusterCluster implements AutoCloseable {
             } catch (IOException | UnusableTls | UnusableDataDir e) {
                 throw new MusterException("cannot start the cluster: " + Reason.of(e), e);
             }
+        }
+
+        // If no other member is left, the start of a removed one reports the reason.
+        private static List<ServerConfig> withoutRemoved(List<ServerConfig> configs) {
+            List<ServerConfig> remaining = configs.stream()
+                    .filter(config -> config.forceNewCluster() || !RemovalMark.isSet(config.dataDir()))
+                    .toList();
+            return remaining.isEmpty() ? configs : remaining;
         }
 
         private List<ServerConfig> configure(MusterCluster cluster) throws IOException, UnusableTls {

@@ -16,6 +16,7 @@ import io.muster.keyspace.Key;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Optional;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
 final class RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
+    // Written by member-stopped.sh.
+    private static final Path REMOVAL_FILE = Path.of("/run/muster-member/removed");
     private static final Duration HANDOVER_MAX = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(10);
 
@@ -174,7 +177,8 @@ final class RunningNode {
                 options.flag("disable_engine"),
                 options.flag("disable_watches"),
                 options.flag("fence"),
-                options.flag("disable_remote_journal"));
+                options.flag("disable_remote_journal"),
+                REMOVAL_FILE);
         KeyspaceClient client = client(options);
         return new Turn(options, machine, client, new FleetNode(settings, client, systemd));
     }

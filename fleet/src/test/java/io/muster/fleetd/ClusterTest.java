@@ -1,6 +1,7 @@
 package io.muster.fleetd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -23,6 +24,7 @@ import io.muster.testing.Eventually;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +86,16 @@ class ClusterTest {
         KeyspaceClient own = Clients.of(etcd);
         var machine = new Machine(id, "127.0.0.1", Map.of());
         var settings = new FleetNode.Settings(
-                ROOT, machine, ttl, Duration.ofMillis(500), units, false, false, ttl.equals(FENCED), false);
+                ROOT,
+                machine,
+                ttl,
+                Duration.ofMillis(500),
+                units,
+                false,
+                false,
+                ttl.equals(FENCED),
+                false,
+                units.resolveSibling(id + ".removed"));
         var node = new FleetNode(settings, own, systemd);
         node.start();
         return new Member(node, systemd, own);
@@ -270,6 +281,26 @@ class ClusterTest {
         Eventually.await("the unit stops", () -> !fenced.systemd.isRunning("a.service"));
         assertTrue(Duration.between(cut, Instant.now()).compareTo(FENCED) < 0);
         assertTrue(fenced.systemd.isRunning("g.service"), "it is everywhere, and nobody takes it over");
+    }
+
+    @Test
+    void onlyAMachineWhoseMemberWasRemovedStopsItsUnitsWithoutTheFence(@TempDir Path directory) throws IOException {
+        Duration ttl = FENCED.plusSeconds(1);
+        for (String id : List.of("m4", "m5")) {
+            members.put(id, launch(id, directory.resolve(id), ttl));
+            UnitFile pinned = UnitFile.parse(SLEEP.text() + "[X-Fleet]\nMachineID=" + id + "\n");
+            registry.put(id + ".service", pinned, TargetState.LAUNCHED);
+            awaitLaunched(id + ".service");
+        }
+        member("m4").client.close();
+        member("m5").client.close();
+        Files.createFile(directory.resolve("m4.removed"));
+
+        var machines = new Machines(client, ROOT);
+        Eventually.await("its key expires", () -> machines.find("m4").isEmpty());
+        assertFalse(member("m4").systemd.isRunning("m4.service"));
+        Eventually.await("the other key expires", () -> machines.find("m5").isEmpty());
+        assertTrue(member("m5").systemd.isRunning("m5.service"));
     }
 
     @Test

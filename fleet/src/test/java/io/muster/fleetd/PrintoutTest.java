@@ -76,7 +76,16 @@ class PrintoutTest {
         var machine = new Machine(id, "127.0.0.1", Map.of());
         Duration often = Duration.ofMillis(500);
         var settings = new FleetNode.Settings(
-                ROOT, machine, TTL, often, directory.resolve(id), false, false, false, id.equals("private"));
+                ROOT,
+                machine,
+                TTL,
+                often,
+                directory.resolve(id),
+                false,
+                false,
+                false,
+                id.equals("private"),
+                Path.of("/dev/null/removed"));
         var node = new FleetNode(settings, client, new MemorySystemd());
         node.start();
         return node;

@@ -97,7 +97,8 @@ class SafetyTest {
                 false,
                 false,
                 true,
-                false);
+                false,
+                Path.of("/dev/null/removed"));
         var node = new FleetNode(settings, keyspace, systemd);
         cleanup.add(node::halt);
         node.start();

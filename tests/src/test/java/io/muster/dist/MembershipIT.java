@@ -117,7 +117,7 @@ class MembershipIT {
         etcdctl(via, "member", "remove", awaitId(name, via));
         ServerProcess removed = running.remove(name);
         urls.remove(clientUrl(name));
-        assertEquals(0, removed.exitCode(LIMIT), removed.output());
+        assertEquals(75, removed.exitCode(LIMIT), removed.output());
         assertTrue(
                 removed.output().contains("the member has been permanently removed from the cluster"),
                 removed.output());

@@ -319,6 +319,16 @@ public final class Member implements MemberView, AutoCloseable {
         return parts.engine;
     }
 
+    /// Whether it has applied its removal or was told of it. Until [#gone], the group may still need its vote.
+    public boolean isRemoved() {
+        return parts.members.known.gone().isDone() || (wasRemoved(id()) && !voters().equals(Set.of(id())));
+    }
+
+    /// Whether it has a leader, or every reachable member has had the chance to report its removal.
+    public boolean hasMetPeers() {
+        return status().leaderId() != 0 || parts.links.hasCalledAll();
+    }
+
     /// Completes when the group has dropped this member, which should then stop.
     public CompletableFuture<Void> gone() {
         return parts.splits.left();

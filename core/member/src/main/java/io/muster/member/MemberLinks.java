@@ -74,6 +74,12 @@ final class MemberLinks implements Outbox {
         return open != null && open.isConnected(member);
     }
 
+    /// See [PeerLinks#hasCalledAll].
+    boolean hasCalledAll() {
+        PeerLinks open = links;
+        return open != null && open.hasCalledAll();
+    }
+
     /// See [PeerLinks#removedCallers].
     List<Long> removedCallers() {
         PeerLinks open = links;

@@ -21,6 +21,7 @@ import io.muster.storage.EtcdGuard;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.MemberRemains;
 import io.muster.storage.PendingAddresses;
+import io.muster.storage.RemovalMark;
 import io.muster.storage.Retention;
 import io.muster.storage.Scratch;
 import io.muster.storage.StoppedDir;
@@ -286,6 +287,7 @@ public final class QuorumRecovery implements AutoCloseable {
     /// Removes the other members and begins a new history. Repeating it is harmless.
     public void force(Reach reach, Instant now) throws IOException {
         stopped.clearDamageMark();
+        RemovalMark.clear(dataDir);
         // Opening the log takes the lock again, and fails if the member has started meanwhile.
         stopped.close();
         StoredState.force(dataDir, walDir, reach.identity(), new SecureRandom().nextLong(), now);

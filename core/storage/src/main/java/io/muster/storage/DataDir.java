@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /// member/damaged    damage that was found, until it is repaired
 /// member/lacking    present while the log lacks entries that the other members had
 /// member/mode       the cluster's mode, as far as this member knows it
+/// member/removed    present once the member has learned of its removal
 /// member/starting   present until the first log file exists
 /// member/wal-dir    the directory of the log, if it is kept elsewhere
 /// member/wal-end    where the log ended at the last clean stop

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,6 +14,7 @@ final class Fence {
     static final Duration INTERVAL = Duration.ofMillis(250);
     private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
 
+    private final BooleanSupplier due;
     private final Presence presence;
     private final LocalUnits local;
     private final Systemd systemd;
@@ -21,7 +23,8 @@ final class Fence {
     private final Set<String> stopping = new HashSet<>();
     private boolean fencing;
 
-    Fence(Presence presence, LocalUnits local, Systemd systemd, Runnable onStop) {
+    Fence(BooleanSupplier due, Presence presence, LocalUnits local, Systemd systemd, Runnable onStop) {
+        this.due = due;
         this.presence = presence;
         this.local = local;
         this.systemd = systemd;
@@ -29,7 +32,7 @@ final class Fence {
     }
 
     Duration round() throws IOException {
-        if (!presence.isFading()) {
+        if (!due.getAsBoolean()) {
             fencing = false;
             stopping.clear();
             return INTERVAL;

@@ -13,15 +13,16 @@ import io.muster.fleetd.store.Leadership;
 import io.muster.fleetd.store.UnusedFiles;
 import io.muster.keyspace.Key;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,7 +51,7 @@ public final class FleetNode {
     private final Departure departure;
     private final Outage outage = new Outage();
     private final Loop agentLoop;
-    private final boolean fence;
+    private final BooleanSupplier fence;
     private final boolean disableWatches;
     private final AtomicBoolean changed = new AtomicBoolean(true);
     private Deadline nextReconcile = Deadline.in(Duration.ZERO);
@@ -66,6 +67,7 @@ public final class FleetNode {
     /// @param fence whether the units stop when the keyspace is away for so long that other machines get
     /// them
     /// @param disableRemoteJournal whether status and journals are kept out of the keyspace
+    /// @param removalFile exists while this machine's member is removed from its cluster, which implies `fence`
     public record Settings(
             Key root,
             Machine machine,
@@ -75,7 +77,8 @@ public final class FleetNode {
             boolean disableEngine,
             boolean disableWatches,
             boolean fence,
-            boolean disableRemoteJournal) {}
+            boolean disableRemoteJournal,
+            Path removalFile) {}
 
     public FleetNode(Settings settings, KeyspaceClient client, Systemd systemd) {
         this.id = settings.machine.id();
@@ -88,7 +91,7 @@ public final class FleetNode {
                 settings.machine,
                 settings.disableEngine,
                 settings.ttl,
-                Optional.of(settings.unitsDirectory.resolve(Presence.STAMP)).filter(_ -> settings.fence));
+                settings.unitsDirectory.resolve(Presence.STAMP));
         this.local = new LocalUnits(settings.unitsDirectory, systemd);
         this.reporter = new Reporter(id, registry, local, systemd, settings.ttl);
         var handover = new Handover(id, registry, machines, local, reporter, presence);
@@ -101,7 +104,7 @@ public final class FleetNode {
                 settings.unitsDirectory,
                 systemd,
                 settings.disableRemoteJournal);
-        this.fence = settings.fence;
+        this.fence = () -> presence.isFading() && (settings.fence || Files.exists(settings.removalFile));
         this.disableWatches = settings.disableWatches;
         Leadership leadership = new Leadership(client, settings.root, id);
         this.engine = new Engine(
@@ -120,10 +123,8 @@ public final class FleetNode {
             reporter.renew();
             return REPORT;
         }));
-        if (fence) {
-            lifelines.add(
-                    new Loop("fence", Fence.INTERVAL, new Fence(presence, local, systemd, this::wakeAgent)::round));
-        }
+        lifelines.add(
+                new Loop("fence", Fence.INTERVAL, new Fence(fence, presence, local, systemd, this::wakeAgent)::round));
         Loop engineLoop = new Loop("engine", settings.engineInterval, engine::round);
         if (!settings.disableEngine) {
             loops.add(engineLoop);
@@ -192,7 +193,7 @@ public final class FleetNode {
     }
 
     private Duration runAgent() throws IOException {
-        if (fence && presence.isFading()) {
+        if (fence.getAsBoolean()) {
             return REPORT;
         }
         if (changed.getAndSet(false) || nextReconcile.hasPassed() || known.hasNewGlobal()) {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +25,7 @@ final class Presence {
     private final Machine machine;
     private final boolean engineDisabled;
     private final Duration ttl;
-    private final Optional<Path> stamp;
+    private final Path stamp;
     private volatile boolean leaving;
     private volatile Deadline recovered = Deadline.in(Duration.ZERO);
     private boolean announced;
@@ -34,7 +33,7 @@ final class Presence {
     private long renewed = System.nanoTime();
 
     /// @param stamp where to record renewals, for a daemon that restarts during an outage
-    Presence(Machines machines, Machine machine, boolean engineDisabled, Duration ttl, Optional<Path> stamp) {
+    Presence(Machines machines, Machine machine, boolean engineDisabled, Duration ttl, Path stamp) {
         this.stamp = stamp;
         this.machines = machines;
         this.machine = machine;
@@ -58,7 +57,7 @@ final class Presence {
             count(0);
             setRenewed(asked);
             announced = true;
-            stamp.ifPresent(file -> writeStamp(file, asked));
+            writeStamp(stamp, asked);
             if (leaving) {
                 machines.announceLeaving(machine.id(), ttl);
             }
@@ -66,7 +65,7 @@ final class Presence {
         } catch (KeyspaceUnavailable e) {
             count(1);
             if (!announced) {
-                stamp.ifPresent(this::readStamp);
+                readStamp(stamp);
             }
             throw e;
         }

@@ -42,6 +42,8 @@ public final class KeyspaceServer implements RunningServer {
 
     // During a repair, the run that has ended.
     private volatile ServingMember current;
+    private volatile int exitStatus;
+
     // Guarded by this.
     private boolean serving;
     private boolean closing;
@@ -113,6 +115,11 @@ public final class KeyspaceServer implements RunningServer {
         closed.await();
     }
 
+    @Override
+    public int exitStatus() {
+        return exitStatus;
+    }
+
     /// Stops taking requests, hands over leadership and closes the data. May be called repeatedly.
     @Override
     public void close() {
@@ -123,8 +130,8 @@ public final class KeyspaceServer implements RunningServer {
             }
             stopServing();
             Member member = current.member();
-            if (member.gone().isDone() && member.status().index() == 0) {
-                discardIfEmpty();
+            if (member.gone().isDone() && !(member.status().index() == 0 && discardIfEmpty())) {
+                recordRemoval();
             }
             closed.countDown();
         }
@@ -133,10 +140,25 @@ public final class KeyspaceServer implements RunningServer {
     private synchronized void serve(ServingMember started) {
         current = started;
         serving = true;
-        var _ = started.member().gone().thenRunAsync(this::stopForGood, afterAMoment());
+        var _ = started.member()
+                .gone()
+                .thenRunAsync(() -> recordRemovalOf(started.member()))
+                .thenRunAsync(this::stopForGood, afterAMoment());
         var _ = started.member()
                 .needsRepair()
                 .thenAccept(need -> Thread.ofPlatform().name("repair").daemon().start(() -> repair(need)));
+    }
+
+    // At once, in case the process is killed before it stops. A member without data may be discarded instead.
+    private synchronized void recordRemovalOf(Member member) {
+        if (serving && member.status().index() > 0) {
+            recordRemoval();
+        }
+    }
+
+    private void recordRemoval() {
+        OwnRemoval.record(config.dataDir());
+        exitStatus = OwnRemoval.EXIT_STATUS;
     }
 
     private synchronized void stopServing() {
@@ -162,6 +184,12 @@ public final class KeyspaceServer implements RunningServer {
                 if (closing) {
                     return;
                 }
+            }
+            if (e instanceof StartFailure refusal && refusal.exitCode() == OwnRemoval.EXIT_STATUS) {
+                exitStatus = OwnRemoval.EXIT_STATUS;
+                // Closing waits for this thread.
+                var _ = CompletableFuture.runAsync(this::stopForGood);
+                return;
             }
             launch.machine()
                     .halt()
@@ -190,14 +218,16 @@ public final class KeyspaceServer implements RunningServer {
     }
 
     // A removed identity would make every later start fail, whatever its flags.
-    private void discardIfEmpty() {
+    private boolean discardIfEmpty() {
         try {
             if (StoppedDir.discardIfEmpty(config.dataDir(), config.data().walDir())) {
                 log().info("the member never had data, so its identity was deleted; start it again with --join");
+                return true;
             }
         } catch (IOException | UnusableDataDir e) {
             log().warn("cannot clear {}: {}", config.dataDir(), Reason.of(e));
         }
+        return false;
     }
 
     // Long enough to send the response to the client that requested the removal.
@@ -205,15 +235,16 @@ public final class KeyspaceServer implements RunningServer {
         return CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
     }
 
-    // In etcd's words, which users search for.
     private void stopForGood() {
         Member member = current.member();
-        log().error("the member has been permanently removed from the cluster");
+        log().error(OwnRemoval.SENTENCE);
         log().info("the data-dir used by this member must be removed.");
         if (member.members().stream().anyMatch(listed -> listed.id() == member.id())) {
             log().warn("unless this member was removed or replaced on purpose, keep a copy of its data-dir: after"
-                    + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has."
-                    + " To rejoin, start with --join and an empty data-dir");
+                    + " etcdctl recover or --force-new-cluster, the cluster may lack writes that this one has");
+        }
+        if (exitStatus != 0) {
+            log().warn("this member will not start again; {}", OwnRemoval.remedy(config.dataDir()));
         }
         close();
     }
@@ -266,6 +297,7 @@ public final class KeyspaceServer implements RunningServer {
             }
             try {
                 server.awaitStop();
+                return server.exitStatus();
             } finally {
                 SystemdNotice.stopping();
             }

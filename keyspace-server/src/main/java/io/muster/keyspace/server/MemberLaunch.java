@@ -77,7 +77,7 @@ record MemberLaunch(
     ServingMember repairAndStart(RepairNeed need, Duration limit) throws StartFailure, InterruptedException {
         MemberLaunch next = new MemberLaunch(config, membership, tls, mode, null, false, machine, limit);
         try (RepairWait wait = Member.awaitRepair(next.settings(() -> V3Roots.UNKNOWN), machine, need)) {
-            wait.await(limit);
+            awaitGrant(wait, limit);
         } catch (UnusableDataDir | ListenFailure e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
@@ -87,6 +87,18 @@ record MemberLaunch(
         } catch (StartFailure | InterruptedException | RuntimeException e) {
             sockets.close();
             throw e;
+        }
+    }
+
+    private void awaitGrant(RepairWait wait, Duration limit) throws StartFailure, InterruptedException {
+        try {
+            wait.await(limit);
+        } catch (UnusableDataDir e) {
+            if (!wait.wasRemoved()) {
+                throw e;
+            }
+            OwnRemoval.record(config.dataDir());
+            throw OwnRemoval.refusal(config.dataDir());
         }
     }
 

@@ -34,6 +34,11 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
     /// Waits until this server is closed.
     void awaitStop() throws InterruptedException;
 
+    /// The exit status of the program once this server has stopped: 75 for a removed member, otherwise 0.
+    default int exitStatus() {
+        return 0;
+    }
+
     /// Stops taking requests and releases all resources. May be called repeatedly.
     @Override
     void close();
@@ -55,6 +60,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         Logger log = LoggerFactory.getLogger(RunningServer.class);
         config.logging().levels().apply();
         StartLog.greet(config, log);
+        OwnRemoval.refuseStart(config);
         List<EtcdOrigin> origin = new ArrayList<>();
         WrittenState written = takeOver(config, new V3Guard(config, log::warn).andThen(origin::add));
         boolean proxy = isProxy(config, log);

@@ -36,15 +36,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// One run of a member with its ports, started in order and closed in reverse. A repair ends it and begins another.
-record ServingMember(
-        Member member,
-        V3Runtime v3,
-        ClientApi api,
-        Optional<MonitoringPort> monitoring,
-        ReadyLog ready,
-        Optional<MachineHeartbeat> heartbeat)
-        implements AutoCloseable {
+///
+/// @param services empty for a removed member, which only waits for the Raft group to drop it
+record ServingMember(Member member, Optional<Services> services) implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KeyspaceServer.class);
+
+    /// What a member runs for its clients.
+    record Services(
+            V3Runtime v3,
+            ClientApi api,
+            Optional<MonitoringPort> monitoring,
+            ReadyLog ready,
+            Optional<MachineHeartbeat> heartbeat) {
+        void close() {
+            ready.close();
+            heartbeat.ifPresent(MachineHeartbeat::close);
+            monitoring.ifPresent(MonitoringPort::close);
+            api.close();
+            v3.close();
+        }
+    }
 
     /// Starts the member and serves its clients.
     ///
@@ -62,6 +73,18 @@ record ServingMember(
         Member member = Member.startRepairable(
                 launch.settings(() -> v3Roots.getNow(() -> V3Roots.UNKNOWN).get()), launch.machine(), meters);
         v3Roots.complete(new V3Roots(member));
+        if (launch.forced()) {
+            try {
+                OwnRemoval.forget(config.dataDir());
+            } catch (StartFailure e) {
+                member.close();
+                throw e;
+            }
+        } else if (OwnRemoval.precededStart(member)) {
+            sockets.close();
+            LOG.warn("this member was removed, so it serves no clients; it stops once its peers no longer need it");
+            return new ServingMember(member, Optional.empty());
+        }
         launch.mode().follow(member, meters);
         EtcdGuard.placeOrWarn(config.dataDir());
         ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
@@ -111,21 +134,20 @@ record ServingMember(
         ready.logWhenReady();
         return new ServingMember(
                 member,
-                v3,
-                api,
-                monitoring,
-                ready,
-                MachineHeartbeat.begin(
-                        config.source(), config.name(), config.peerUrls().getFirst()));
+                Optional.of(new Services(
+                        v3,
+                        api,
+                        monitoring,
+                        ready,
+                        MachineHeartbeat.begin(
+                                config.source(),
+                                config.name(),
+                                config.peerUrls().getFirst()))));
     }
 
     @Override
     public void close() {
-        ready.close();
-        heartbeat.ifPresent(MachineHeartbeat::close);
-        monitoring.ifPresent(MonitoringPort::close);
-        api.close();
-        v3.close();
+        services.ifPresent(Services::close);
         member.close();
     }
 

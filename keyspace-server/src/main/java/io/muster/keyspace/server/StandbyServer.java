@@ -67,6 +67,11 @@ public final class StandbyServer implements RunningServer {
     }
 
     @Override
+    public synchronized int exitStatus() {
+        return current.exitStatus();
+    }
+
+    @Override
     public synchronized void close() {
         if (closed.getCount() > 0) {
             closed.countDown();

@@ -67,7 +67,8 @@ final class Machines implements AutoCloseable {
                     false,
                     false,
                     false,
-                    false);
+                    false,
+                    Path.of("/dev/null/removed"));
             var systemd = new MemorySystemd();
             var node = new FleetNode(settings, client(), systemd);
             systemds.add(systemd);

@@ -56,6 +56,7 @@ final class OutboundLink implements AutoCloseable {
     private @Nullable Greeting greeted;
     private LinkAcknowledgements acknowledgements;
     private volatile boolean connected;
+    private volatile boolean called;
     private volatile int version;
     private volatile boolean closed;
     private final Set<String> faults = new HashSet<>();
@@ -175,6 +176,11 @@ final class OutboundLink implements AutoCloseable {
         }
     }
 
+    /// Whether the member has responded to a hello, or each of its peer URLs has failed once.
+    boolean hasCalled() {
+        return called;
+    }
+
     private void run() {
         long pauseMillis = FIRST_PAUSE_MILLIS;
         int attempt = 0;
@@ -191,6 +197,7 @@ final class OutboundLink implements AutoCloseable {
                         pauseMillis = FIRST_PAUSE_MILLIS;
                     }
                     down(e);
+                    called |= attempt >= peerUrls.get().size();
                 }
                 if (!closed) {
                     own.select(pauseMillis);
@@ -210,6 +217,7 @@ final class OutboundLink implements AutoCloseable {
             // The first acknowledgement came with the welcome. If TLS has buffered it, the selector cannot tell.
             boolean acknowledged = back.read();
             up(url, dialled, acknowledged);
+            called = true;
             onVersion.run();
             while (!closed) {
                 greet(dialled);

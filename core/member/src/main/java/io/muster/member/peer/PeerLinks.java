@@ -34,6 +34,11 @@ public interface PeerLinks extends AutoCloseable {
         return false;
     }
 
+    /// Whether each other member has responded to a hello or has proved unreachable, and so could report a removal.
+    default boolean hasCalledAll() {
+        return true;
+    }
+
     /// The removed members that keep connecting.
     default List<Long> removedCallers() {
         return List.of();

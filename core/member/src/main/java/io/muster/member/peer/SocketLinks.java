@@ -117,6 +117,11 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
+    public boolean hasCalledAll() {
+        return links.values().stream().allMatch(OutboundLink::hasCalled);
+    }
+
+    @Override
     public List<Long> removedCallers() {
         return removedCallers.at(System.nanoTime());
     }

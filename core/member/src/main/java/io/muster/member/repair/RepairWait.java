@@ -49,6 +49,7 @@ public final class RepairWait implements AutoCloseable {
     private final PeerLinks links;
 
     private long reminders;
+    private volatile boolean removed;
 
     /// What the wait needs of its member.
     ///
@@ -109,6 +110,11 @@ public final class RepairWait implements AutoCloseable {
     /// has come. Fails with [UnusableDataDir] when it never may.
     public CompletableFuture<Void> done() {
         return done;
+    }
+
+    /// Whether [#done] has failed because the member was removed from its cluster.
+    public boolean wasRemoved() {
+        return removed;
     }
 
     /// Waits for [#done].
@@ -178,6 +184,7 @@ public final class RepairWait implements AutoCloseable {
     }
 
     private void removed() {
+        removed = true;
         done.completeExceptionally(new UnusableDataDir("the member has been permanently removed from the cluster, and "
                 + need.finding() + "; to rejoin, start it with --join and an empty data directory"));
     }

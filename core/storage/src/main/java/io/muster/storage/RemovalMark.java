@@ -1,0 +1,41 @@
+package io.muster.storage;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// The file `member/removed`: the member has learned that it was removed from its cluster. Only its presence counts, so
+/// no damage to its text lets the member start.
+public final class RemovalMark {
+    private static final String FILE = "removed";
+
+    private RemovalMark() {}
+
+    public static boolean isSet(Path dataDir) {
+        return Files.exists(file(dataDir));
+    }
+
+    /// Returns once the mark is durable.
+    public static void save(Path dataDir) throws IOException {
+        Path member = MemberDir.of(dataDir);
+        FilePermissions.makeDirectory(member);
+        try {
+            DataDir.write(member, FILE, "format=1\n");
+        } catch (IOException e) {
+            // A full disk may still have room for an empty file.
+            Files.write(file(dataDir), new byte[0]);
+            DataDir.force(member);
+        }
+    }
+
+    /// Lets the member start again, after its data has become that of a new cluster.
+    public static void clear(Path dataDir) throws IOException {
+        if (Files.deleteIfExists(file(dataDir))) {
+            DataDir.force(MemberDir.of(dataDir));
+        }
+    }
+
+    public static Path file(Path dataDir) {
+        return MemberDir.of(dataDir).resolve(FILE);
+    }
+}
