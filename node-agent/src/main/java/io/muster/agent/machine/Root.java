@@ -109,6 +109,7 @@ public class Root {
     }
 
     /// Writes a file atomically: other programs never see a part of it, or the content with another mode.
+    /// Only a [MountPoint] is written in place.
     ///
     /// @param mode permission bits, set-uid, set-gid and sticky included
     /// @return whether the file was changed
@@ -121,11 +122,19 @@ public class Root {
         if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new FileAlreadyExistsException(displayPath(file), null, "is a folder");
         }
-        put(file, draft -> {
-            DirectoryHandle.fill(draft, content);
-            owner.give(draft);
-            Files.setAttribute(draft, "unix:mode", mode);
-        });
+        try {
+            put(file, draft -> {
+                DirectoryHandle.fill(draft, content);
+                owner.give(draft);
+                Files.setAttribute(draft, "unix:mode", mode);
+            });
+        } catch (FileSystemException e) {
+            // Where other users can change the path, it may lead elsewhere by now.
+            if (!MountPoint.isAt(file) || isWritableByOthers(file)) {
+                throw e;
+            }
+            MountPoint.overwrite(file, displayPath(file), content, mode, owner);
+        }
         return true;
     }
 
@@ -154,6 +163,8 @@ public class Root {
         }
         try (DirectoryHandle place = place(above(file))) {
             return Files.deleteIfExists(place.entry(file));
+        } catch (FileSystemException e) {
+            throw MountPoint.isAt(file) ? new MountPoint.Unchangeable(displayPath(file), DirectoryHandle.reason(e)) : e;
         }
     }
 

@@ -107,6 +107,8 @@ public final class RootMachine implements Machine {
             return attempt(step);
         } catch (UntrustedSymlink e) {
             return new StepResult.Refused(reason(e));
+        } catch (MountPoint.Unchangeable e) {
+            return new StepResult.Failed(reason(e));
         } catch (FileSystemException e) {
             throw new StepFailed("cannot %s: %s".formatted(step.action(), reason(e)), e);
         } catch (IOException e) {

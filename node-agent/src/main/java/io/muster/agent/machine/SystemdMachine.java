@@ -122,10 +122,26 @@ public final class SystemdMachine implements Machine {
             return UNCHANGED;
         }
         Result answer = host.run("", List.of("hostnamectl", "set-hostname", name.hostname()));
-        if (!answer.ok()) {
-            throw new StepFailed("cannot set hostname %s: %s".formatted(name.hostname(), answer.output()));
+        return answer.ok() ? DONE : setHostnameDirectly(name, answer.output());
+    }
+
+    /// systemd-hostnamed replaces /etc/hostname, which fails where that is a mount point, as in a container.
+    private StepResult setHostnameDirectly(Step.SetHostname name, String refusal) throws IOException {
+        StepResult result = UNCHANGED;
+        if (!state().hostname().equals(name.hostname())) {
+            Result answer = host.run("", List.of("hostname", "--", name.hostname()));
+            if (!answer.ok()) {
+                return new StepResult.Failed(
+                        "cannot set hostname %s: %s; %s".formatted(name.hostname(), refusal, answer.output()));
+            }
+            result = DONE;
         }
-        return DONE;
+        try {
+            return files.perform(name) instanceof StepResult.Done ? DONE : result;
+        } catch (StepFailed e) {
+            // The kernel's name is enough, because each boot sets it again.
+            return result;
+        }
     }
 
     private StepResult setPassword(Step.SetPassword password) throws IOException, StepFailed {

@@ -2,7 +2,6 @@ package io.muster.agent.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.cloudconfig.CloudConfig.User;
@@ -219,11 +218,22 @@ class SystemdMachineTest {
     }
 
     @Test
-    void whatAProgramSaidIsInTheFailure() {
-        host.failing("hostnamectl", "Could not set property: Invalid static hostname");
+    void theNameIsSetDirectlyWhenHostnamedCannotReplaceItsFile() throws Exception {
+        host.failing("hostnamectl", "Could not set static hostname: Device or resource busy");
 
-        StepFailed failed = assertThrows(StepFailed.class, () -> machine().perform(new Step.SetHostname("a b", "r")));
-        assertEquals("cannot set hostname a b: Could not set property: Invalid static hostname", failed.getMessage());
+        assertInstanceOf(StepResult.Done.class, machine().perform(new Step.SetHostname("new", "r")));
+        assertEquals(List.of("hostnamectl set-hostname new", "hostname -- new"), host.drain());
+        assertEquals("new\n", Files.readString(disk.resolve("etc/hostname")));
+    }
+
+    @Test
+    void aRejectedNameIsReportedAndTheBootContinues() throws Exception {
+        host.failing("hostnamectl", "Invalid static hostname").failing("hostname --", "the name is invalid");
+
+        assertEquals(
+                new StepResult.Failed("cannot set hostname a b: Invalid static hostname; the name is invalid"),
+                machine().perform(new Step.SetHostname("a b", "r")));
+        assertEquals("old\n", Files.readString(disk.resolve("etc/hostname")));
     }
 
     private int mode(String path) throws IOException {
