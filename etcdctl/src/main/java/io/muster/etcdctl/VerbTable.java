@@ -21,6 +21,7 @@ final class VerbTable {
     private static final Flag SORT = Flag.toggle("sort", "sort the result by key");
     private static final Flag QUORUM = Flag.toggle("quorum", "quorum read, which sees every acknowledged write")
             .withLetter("q");
+    private static final Flag CONSISTENT = Flag.toggle("consistent", "earlier name of --quorum");
     private static final Flag RECURSIVE =
             Flag.toggle("recursive", "include all keys under the directory").withLetter("r");
     private static final Flag SLASHES = Flag.toggle("p", "append a slash to directory names");
@@ -37,7 +38,7 @@ final class VerbTable {
             Flag.text("cursor-file", "file that records the last event, to resume the watch without gaps");
     private static final Flag TREE = Flag.toggle("tree", "print the directory recursively as a tree");
     /// The flags that 2.3.8 lacks in the verbs that it has.
-    static final List<Flag> ADDED_FLAGS = List.of(CURSOR_FILE, TREE);
+    static final List<Flag> ADDED_FLAGS = List.of(CONSISTENT, CURSOR_FILE, TREE);
 
     private static final Flag CHECK_FOREVER =
             Flag.toggle("forever", "repeat every 10 seconds until interrupted").withLetter("f");
@@ -61,12 +62,13 @@ final class VerbTable {
                     List.of(DIR, RECURSIVE, WITH_VALUE, WITH_INDEX),
                     VerbTable::rm),
             new Verb.Leaf("rmdir", "remove an empty directory or a key", "<key>", List.of(), VerbTable::rmdir),
-            new Verb.Leaf("get", "print the value of a key", "<key>", List.of(SORT, QUORUM), VerbTable::get),
+            new Verb.Leaf(
+                    "get", "print the value of a key", "<key>", List.of(SORT, QUORUM, CONSISTENT), VerbTable::get),
             new Verb.Leaf(
                     "ls",
                     "list a directory (default /)",
                     "[key]",
-                    List.of(SORT, RECURSIVE, SLASHES, QUORUM, TREE),
+                    List.of(SORT, RECURSIVE, SLASHES, QUORUM, CONSISTENT, TREE),
                     VerbTable::ls),
             new Verb.Leaf(
                     "set",
@@ -288,7 +290,7 @@ final class VerbTable {
     }
 
     private static Read.Consistency consistency(Arguments line) {
-        return line.isSet(QUORUM) ? Read.Consistency.LINEARIZABLE : Read.Consistency.LOCAL;
+        return line.isSet(QUORUM) || line.isSet(CONSISTENT) ? Read.Consistency.LINEARIZABLE : Read.Consistency.LOCAL;
     }
 
     private static boolean isAny(Condition condition) {
