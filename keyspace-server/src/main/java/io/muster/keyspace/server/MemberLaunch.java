@@ -1,6 +1,5 @@
 package io.muster.keyspace.server;
 
-import io.muster.api.Dialect;
 import io.muster.api.Emulation;
 import io.muster.api.v2.V3Roots;
 import io.muster.host.process.OffsetClock;
@@ -8,6 +7,7 @@ import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.member.Machine;
 import io.muster.member.Member;
@@ -109,12 +109,12 @@ record MemberLaunch(
         List<PeerPort.Listen> listen = config.addresses().listenPeers().stream()
                 .map(url -> new PeerPort.Listen(url.socketAddress(), url.secure() ? tls.peers() : null))
                 .toList();
-        boolean changeable = config.dialect() == Dialect.V0_4;
+        MachineChanges changes = MachineChanges.of(config);
         PeerPort peerPort = new PeerPort(
                 listen,
                 tls.toPeers(),
                 mode.get().v2() != Emulation.V2Api.CLOSED
-                        ? cluster -> new MachinePeerApi(cluster, changeable, v3Roots)
+                        ? cluster -> new MachinePeerApi(cluster, changes, v3Roots)
                         : null,
                 config.clients().limits().patience(),
                 mode::forPeers);

@@ -2,7 +2,6 @@ package io.muster.keyspace.server;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.muster.api.Dialect;
 import io.muster.api.v2.ClientApi;
 import io.muster.api.v2.MonitoringPort;
 import io.muster.api.v2.V3Roots;
@@ -18,6 +17,7 @@ import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.CertificateMeters;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
 import io.muster.keyspace.server.v04.MachineRemoval;
 import io.muster.keyspace.server.v04.MachineStart;
@@ -89,9 +89,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         EtcdGuard.placeOrWarn(config.dataDir());
         ForcedStartMark.update(config.dataDir(), config.forceNewCluster());
         MachineStart.configure(config.source(), membership, member.keyspace());
-        if (config.dialect() == Dialect.V0_4) {
-            MachineRemoval.begin(member);
-        }
+        MachineRemoval.begin(member, MachineChanges.of(config));
         if (!membership.founders().contains(member.id())) {
             member.repeat(() -> warnIfNeverReached(member), Duration.ofSeconds(15));
         }

@@ -4,7 +4,11 @@ import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.muster.keyspace.server.Servers.Place;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.v04.MachineChanges;
+import io.muster.member.cluster.MachineConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,6 +19,8 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,8 +99,49 @@ class PeerPortTest {
         assertEquals(200, send(as("root:secret", join("POST", JSON))).statusCode());
     }
 
+    @Test
+    void addressesOfEtcd04OpenOnlyTheAdminApiAndOnlyWithoutAuthentication() throws Exception {
+        servers.start(
+                place.v04Flags().stream()
+                        .filter(flag -> !flag.startsWith("--compat"))
+                        .toList(),
+                Map.of());
+        awaitLeader();
+        String config = "{\"activeSize\":5,\"removeDelay\":600,\"syncInterval\":5}";
+
+        assertEquals(config, send(request("PUT", "/v2/admin/config", config)).body());
+        assertEquals(config, send(request("GET", "/v2/admin/config", "")).body());
+        String stored = new ObjectMapper()
+                .readTree(servers.send("GET", place, "/v2/keys/_etcd/config", JSON, "")
+                        .body())
+                .at("/node/value")
+                .asText();
+        assertEquals(new MachineConfig(5, 600, 5), MachineConfig.requested(stored));
+        assertEquals(
+                404, send(request("DELETE", "/v2/admin/machines/other", "")).statusCode());
+        assertEquals(403, send(join("POST", JSON)).statusCode());
+
+        servers.send("PUT", place, "/v2/auth/users/root", JSON, "{\"user\":\"root\",\"password\":\"secret\"}");
+        servers.send("PUT", place, "/v2/auth/enable", JSON, "");
+        assertEquals(403, send(request("PUT", "/v2/admin/config", config)).statusCode());
+        assertEquals(403, send(request("DELETE", "/v2/admin/machines/m", "")).statusCode());
+    }
+
+    @Test
+    void clientTlsKeepsTheAdminApiClosed() throws Exception {
+        List<String> flags =
+                List.of("--addr=127.0.0.1:4001", "--peer-addr=127.0.0.1:7001", "--cert-file=c", "--key-file=k");
+
+        assertEquals(MachineChanges.REQUESTED, MachineChanges.of(ServerConfig.parse(flags.subList(0, 2), Map.of())));
+        assertEquals(MachineChanges.NONE, MachineChanges.of(ServerConfig.parse(flags, Map.of())));
+    }
+
     private void start(String... flags) throws Exception {
         servers.start(place, flags);
+        awaitLeader();
+    }
+
+    private void awaitLeader() {
         eventually("a leader", () -> {
             try {
                 return servers.put(place, "/a", "1") < 300;

@@ -12,6 +12,7 @@ import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.TestNames;
+import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachinePeerApi;
 import io.muster.member.TestCluster;
 import io.muster.testing.Ports;
@@ -299,7 +300,7 @@ class PeerLinksTest {
                 new PeerPort(
                         List.of(new PeerPort.Listen(address(member), null)),
                         null,
-                        cluster -> new MachinePeerApi(cluster, true, () -> Access.NONE),
+                        cluster -> new MachinePeerApi(cluster, MachineChanges.ALL, () -> Access.NONE),
                         ClientLimits.DEFAULT.patience()),
                 roll,
                 Duration.ofSeconds(1));

@@ -2,11 +2,15 @@ package io.muster.member.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.muster.keyspace.Key;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rules by which etcd 0.4 keeps its machines, stored under `/_etcd/config`. A missing value has its
@@ -18,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public record MachineConfig(int activeSize, double removeDelay, double syncInterval) {
     public static final Key KEY = Key.of("/_etcd/config");
 
+    private static final String REQUESTED = "requested";
     private static final int ACTIVE_SIZE_MIN = 3;
     private static final double REMOVE_DELAY_MIN = 2;
     private static final double SYNC_INTERVAL_MIN = 1;
@@ -36,18 +41,34 @@ public record MachineConfig(int activeSize, double removeDelay, double syncInter
         return value == null ? DEFAULT : parse(value).orElse(DEFAULT);
     }
 
+    /// Reads only the rules that [#textWithRequested] has listed. The others never remove a member.
+    public static MachineConfig requested(@Nullable String value) {
+        JsonNode stored = tree(value == null ? "" : value);
+        Set<String> names =
+                stored.path(REQUESTED).valueStream().map(JsonNode::asText).collect(Collectors.toSet());
+        MachineConfig all = kept(value);
+        return new MachineConfig(
+                names.contains("activeSize") ? all.activeSize : Integer.MAX_VALUE,
+                names.contains("removeDelay") ? all.removeDelay : Integer.MAX_VALUE,
+                all.syncInterval);
+    }
+
     /// Reads a JSON object; empty when the text is not one.
     public static Optional<MachineConfig> parse(String text) {
+        JsonNode given = tree(text);
+        return given.isObject()
+                ? Optional.of(new MachineConfig(
+                        given.path("activeSize").asInt(DEFAULT.activeSize),
+                        given.path("removeDelay").asDouble(DEFAULT.removeDelay),
+                        given.path("syncInterval").asDouble(DEFAULT.syncInterval)))
+                : Optional.empty();
+    }
+
+    private static JsonNode tree(String text) {
         try {
-            JsonNode given = JSON.readTree(text);
-            return given != null && given.isObject()
-                    ? Optional.of(new MachineConfig(
-                            given.path("activeSize").asInt(DEFAULT.activeSize),
-                            given.path("removeDelay").asDouble(DEFAULT.removeDelay),
-                            given.path("syncInterval").asDouble(DEFAULT.syncInterval)))
-                    : Optional.empty();
+            return JSON.readTree(text);
         } catch (IOException e) {
-            return Optional.empty();
+            return JSON.missingNode();
         }
     }
 
@@ -62,6 +83,17 @@ public record MachineConfig(int activeSize, double removeDelay, double syncInter
     /// The value of [#KEY].
     public String text() {
         return json().toString();
+    }
+
+    /// The same, with a list of the rules for which an administrator's request has a number.
+    public String textWithRequested(String request) {
+        JsonNode given = tree(request);
+        ObjectNode json = json();
+        ArrayNode names = json.putArray(REQUESTED);
+        Stream.of("activeSize", "removeDelay")
+                .filter(name -> given.path(name).isNumber())
+                .forEach(names::add);
+        return json.toString();
     }
 
     /// How long a machine may be silent.

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 /// @param listenPeers listening addresses for members
 /// @param advertisePeers addresses that other members get
 /// @param namesPeers whether the configuration names them, or they are a default
+/// @param v04Form whether any address is given as in etcd 0.4, such as with `--peer-addr`
 /// @param listenClients listening addresses for clients
 /// @param grpcOnly those of `listenClients` that serve only gRPC
 /// @param httpOnly those of `listenClients` that serve no gRPC
@@ -23,12 +24,15 @@ public record ServerAddresses(
         List<ServerUrl> listenPeers,
         List<ServerUrl> advertisePeers,
         boolean namesPeers,
+        boolean v04Form,
         List<ServerUrl> listenClients,
         List<ServerUrl> grpcOnly,
         List<ServerUrl> httpOnly,
         List<ServerUrl> advertiseClients,
         List<ServerUrl> listenMetrics) {
     private static final String ETCD3_PEER_URL = "http://localhost:2380";
+    private static final int V04_CLIENT_PORT = 4001;
+    private static final int V04_PEER_PORT = 7001;
 
     /// The addresses that are served with the certificate for clients.
     public List<ServerUrl> listenOutside() {
@@ -62,6 +66,7 @@ public record ServerAddresses(
                 listenPeers,
                 advertisePeers,
                 namesPeers,
+                Stream.of("addr", "bind-addr", "peer-addr", "peer-bind-addr").anyMatch(values::isGiven),
                 Stream.concat(http.stream(), grpcOnly.stream()).toList(),
                 grpcOnly,
                 without(http, grpc),
@@ -113,9 +118,14 @@ public record ServerAddresses(
             }
             refuseBoth(urls, bindAddress);
             String place = values.text(bindAddress);
+            String advertised = values.text(address);
+            int usual = kind.isEmpty() ? V04_CLIENT_PORT : V04_PEER_PORT;
             String port = UrlSyntax.hasPort(place)
                     ? ""
-                    : ":" + ServerUrl.parse("http://" + values.text(address)).port();
+                    : ":"
+                            + (advertised.isEmpty()
+                                    ? usual
+                                    : ServerUrl.parse("http://" + advertised).port());
             return List.of(ServerUrl.parse(scheme(kind) + place + port));
         }
 

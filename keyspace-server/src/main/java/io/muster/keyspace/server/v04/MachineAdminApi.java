@@ -30,9 +30,11 @@ final class MachineAdminApi {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final ClusterView cluster;
+    private final MachineChanges changes;
 
-    MachineAdminApi(ClusterView cluster) {
+    MachineAdminApi(ClusterView cluster, MachineChanges changes) {
         this.cluster = cluster;
+        this.changes = changes;
     }
 
     /// @param path the part after [#PREFIX]
@@ -64,13 +66,16 @@ final class MachineAdminApi {
 
     // As in etcd, a missing value is reset to its default.
     private CompletableFuture<MachineResponse> configure(byte[] body) {
-        Optional<MachineConfig> asked = MachineConfig.parse(new String(body, StandardCharsets.UTF_8));
+        String request = new String(body, StandardCharsets.UTF_8);
+        Optional<MachineConfig> asked = MachineConfig.parse(request);
         if (asked.isEmpty()) {
             return CompletableFuture.completedFuture(MachineResponse.failed(400, "the body is not a JSON object"));
         }
         JsonNode config = asked.get().json();
+        String stored =
+                changes == MachineChanges.ALL ? config.toString() : asked.get().textWithRequested(request);
         return cluster.keyspace()
-                .submit(new Command.Set(MachineConfig.KEY, false, config.toString(), null, false))
+                .submit(new Command.Set(MachineConfig.KEY, false, stored, null, false))
                 .thenApply(outcome -> outcome instanceof Event
                         ? MachineResponse.ok(config)
                         : MachineResponse.failed(500, "the cluster rejected the configuration: " + outcome));

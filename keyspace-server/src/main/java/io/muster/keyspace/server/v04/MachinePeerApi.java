@@ -27,15 +27,16 @@ public final class MachinePeerApi implements PeerApi {
     private static final Body BODY = Body.json(1 << 16);
 
     private final ClusterView cluster;
+    private final MachineChanges changes;
     private final MachineRequestCheck check;
     private final Authenticator authenticator;
 
-    /// @param changeable whether this member behaves like etcd 0.4, so that machines may change the cluster
-    ///     here
     /// @param v3Roots the administrators while v2 auth is disabled
-    public MachinePeerApi(ClusterView cluster, boolean changeable, Supplier<Access> v3Roots) {
+    public MachinePeerApi(ClusterView cluster, MachineChanges changes, Supplier<Access> v3Roots) {
         this.cluster = cluster;
-        this.check = new MachineRequestCheck(changeable);
+        this.changes = changes;
+        this.check = new MachineRequestCheck(
+                changes, () -> cluster.access().enabled() || v3Roots.get().enabled());
         this.authenticator = Authenticator.of(cluster::access, v3Roots);
     }
 
@@ -48,7 +49,8 @@ public final class MachinePeerApi implements PeerApi {
     @Override
     public void addTo(Routes routes) {
         RouteHandler admin = exchange -> respond(
-                new MachineAdminApi(cluster).answer(exchange.request().getMethod(), exchange.rest(), exchange.body()),
+                new MachineAdminApi(cluster, changes)
+                        .answer(exchange.request().getMethod(), exchange.rest(), exchange.body()),
                 exchange);
         routes.add(new Route("GET", MachineAdminApi.PREFIX + "*", Audience.ANYONE, Body.IGNORED), admin);
         routes.add(new Route(Route.ANY_METHOD, MachineAdminApi.PREFIX + "*", Audience.ADMIN, BODY), admin);

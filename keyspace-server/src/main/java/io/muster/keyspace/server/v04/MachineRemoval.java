@@ -23,17 +23,21 @@ public final class MachineRemoval {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final Member member;
+    private final MachineChanges changes;
     private final V3Roots v3Roots;
     private volatile boolean underWay;
 
-    private MachineRemoval(Member member) {
+    private MachineRemoval(Member member, MachineChanges changes) {
         this.member = member;
+        this.changes = changes;
         this.v3Roots = new V3Roots(member);
     }
 
     /// Starts to check once a second whether this member leads and another one must be removed.
-    public static void begin(Member member) {
-        member.repeat(new MachineRemoval(member)::look, PAUSE);
+    public static void begin(Member member, MachineChanges changes) {
+        if (changes != MachineChanges.NONE) {
+            member.repeat(new MachineRemoval(member, changes)::look, PAUSE);
+        }
     }
 
     private void look() {
@@ -41,7 +45,9 @@ public final class MachineRemoval {
             return;
         }
         // Any client can write the configuration's key, and only a root user may remove members.
-        if (!member.access().enabled() && v3Roots.get().enabled()) {
+        if (member.access().enabled()
+                ? changes != MachineChanges.ALL
+                : v3Roots.get().enabled()) {
             return;
         }
         MachineConfig config = config();
@@ -70,6 +76,7 @@ public final class MachineRemoval {
         Outcome kept = member.keyspace()
                 .get(new Read(MachineConfig.KEY, false, false, Read.Consistency.LOCAL))
                 .join();
-        return MachineConfig.kept(kept instanceof Event event ? event.node().value() : null);
+        String value = kept instanceof Event event ? event.node().value() : null;
+        return changes == MachineChanges.ALL ? MachineConfig.kept(value) : MachineConfig.requested(value);
     }
 }

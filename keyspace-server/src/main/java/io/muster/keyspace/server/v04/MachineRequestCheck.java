@@ -2,23 +2,30 @@ package io.muster.keyspace.server.v04;
 
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 
 /// The check of requests that change the cluster through the peer port. It allows those of machines and
-/// administrators of etcd 0.4, and only on a member that behaves like it. It rejects web pages of any origin.
+/// administrators of etcd 0.4, as far as the member's [MachineChanges] go. It rejects web pages of any origin.
 ///
-/// @param changeable whether this member behaves like etcd 0.4
-record MachineRequestCheck(boolean changeable) {
+/// @param authenticates whether v2 or v3 authentication is enabled
+record MachineRequestCheck(MachineChanges changes, BooleanSupplier authenticates) {
     private static final String JSON = "application/json";
 
     /// The response that rejects a request; empty when it is allowed.
     Optional<MachineResponse> refusal(Request request, String path) {
-        if (!changeable) {
+        boolean allowed =
+                switch (changes) {
+                    case NONE -> false;
+                    case REQUESTED -> !path.equals(MachineJoinApi.PATH) && !authenticates.getAsBoolean();
+                    case ALL -> true;
+                };
+        if (!allowed) {
             return refused(
                     403,
-                    "this port changes members only with --compat 0.4; use /v2/members on the client"
-                            + " port, or etcdctl member");
+                    "this port changes members only with --compat 0.4, or under /v2/admin with --peer-addr and without"
+                            + " client TLS and authentication; use /v2/members on the client port, or etcdctl member");
         }
         String origin = request.getHeaders().get(HttpHeader.ORIGIN);
         if (origin != null) {

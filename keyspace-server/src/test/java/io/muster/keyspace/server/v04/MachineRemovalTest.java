@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.muster.consensus.MemberRole;
 import io.muster.member.TestCluster;
+import io.muster.member.cluster.MachineConfig;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +26,7 @@ class MachineRemovalTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 4})
     void everyLeaderRemovesTheSameExcessMember(long leader) {
-        try (TestCluster cluster = start(4)) {
+        try (TestCluster cluster = start(4, MachineChanges.ALL)) {
             cluster.makeLeader(leader);
             cluster.set(leader, "/_etcd/config", "{\"activeSize\":3,\"removeDelay\":600}");
             eventually("three voters", () -> voters(cluster).size() == 3);
@@ -37,7 +39,7 @@ class MachineRemovalTest {
 
     @Test
     void aSilentMemberIsRemoved() {
-        try (TestCluster cluster = start(3)) {
+        try (TestCluster cluster = start(3, MachineChanges.ALL)) {
             cluster.set(cluster.awaitLeader(), "/_etcd/config", "{\"activeSize\":3,\"removeDelay\":4}");
             long silent = cluster.awaitFollower();
             cluster.isolate(silent);
@@ -46,9 +48,24 @@ class MachineRemovalTest {
         }
     }
 
-    private TestCluster start(int size) {
+    @Test
+    void withoutCompatOnlyRequestedRulesApply() {
+        try (TestCluster cluster = start(4, MachineChanges.REQUESTED)) {
+            cluster.makeLeader(1);
+            cluster.isolate(2);
+            eventually("member 2 to be silent", () -> cluster.member(1).isSilent(2, Duration.ofSeconds(2)));
+
+            cluster.set(1, "/_etcd/config", new MachineConfig(3, 2, 5).textWithRequested("{\"activeSize\":3}"));
+
+            // The silent member would have been the first to go.
+            eventually("three voters", () -> voters(cluster).size() == 3);
+            assertEquals(Set.of(1L, 2L, 3L), voters(cluster));
+        }
+    }
+
+    private TestCluster start(int size, MachineChanges changes) {
         TestCluster cluster = TestCluster.startStable(root, size);
-        cluster.ids().forEach(id -> MachineRemoval.begin(cluster.member(id)));
+        cluster.ids().forEach(id -> MachineRemoval.begin(cluster.member(id), changes));
         return cluster;
     }
 

@@ -240,9 +240,17 @@ public final class EtcdFlags {
     private static List<Flag> bygone() {
         List<Flag> spoken = List.of(
                 obeyed("addr", ADDRESS, "", "etcd 0.4 form of --advertise-client-urls, as host:port"),
-                obeyed("bind-addr", ADDRESS, "", "etcd 0.4 form of --listen-client-urls, as host:port"),
+                obeyed(
+                        "bind-addr",
+                        new Kind.Address(true),
+                        "",
+                        "etcd 0.4 form of --listen-client-urls, as host[:port]"),
                 obeyed("peer-addr", ADDRESS, "", "etcd 0.4 form of --initial-advertise-peer-urls, as host:port"),
-                obeyed("peer-bind-addr", ADDRESS, "", "etcd 0.4 form of --listen-peer-urls, as host:port"),
+                obeyed(
+                        "peer-bind-addr",
+                        new Kind.Address(true),
+                        "",
+                        "etcd 0.4 form of --listen-peer-urls, as host[:port]"),
                 obeyed("peers", new Kind.Refused(false, PEERS_REMEDY), "", "rejected without --compat=0.4"),
                 obeyed("peers-file", new Kind.Refused(false, PEERS_REMEDY), "", "rejected without --compat=0.4"));
         Stream<Flag> passedOver = Stream.of(
