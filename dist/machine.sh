@@ -17,7 +17,7 @@ docker import "$debian" muster-debian >/dev/null
 # shellcheck disable=SC2012 # the newest
 cp "$(ls -t "$out"/muster_*_"$(dpkg --print-architecture)".deb | head -n 1)" "$work/muster.deb"
 cp "$out/machine_key.pub" "$work/key.pub"
-cp "$here/machine/Dockerfile" "$work/Dockerfile"
+cp "$here/machine/Dockerfile" "$here/machine/docker" "$work/"
 DOCKER_BUILDKIT=0 docker build -q -t "$name" "$work" >"$work/log" 2>&1 || {
     cat "$work/log" >&2
     exit 1

@@ -50,6 +50,13 @@ date_all() {
     find "$1" ! -path '*/lib/*.jar' ! -path '*/runtime/*' -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
 }
 
+# Older user-data replaces fleet.service with a unit that runs /usr/bin/fleet and does not mention the socket.
+add_fleet_names() {
+    ln -s fleetd "$1/bin/fleet"
+    mkdir "$1/lib/systemd/system/fleet.service.wants"
+    ln -s ../fleet.socket "$1/lib/systemd/system/fleet.service.wants/"
+}
+
 archive() {
     lay_down "$work/archive/muster-$version"
     date_all "$work/archive"
@@ -65,6 +72,8 @@ debian() {
     for program in "$root"/opt/muster/bin/*; do
         ln -s "/opt/muster/bin/${program##*/}" "$root/usr/bin/${program##*/}"
     done
+    add_fleet_names "$root/usr"
+    mkdir -p "$root/var/lib/coreos-install"
     for system in coreos flatcar; do
         mkdir "$root/usr/lib/$system"
         ln -s /opt/muster/launch/etcd-wrapper "$root/usr/lib/$system/"
@@ -83,6 +92,7 @@ debian() {
     done
     ln -s keyspace-server.1.gz "$root/usr/share/man/man1/etcd.1.gz"
     ln -s keyspace-server.1.gz "$root/usr/share/man/man1/etcd2.1.gz"
+    ln -s fleetd.1.gz "$root/usr/share/man/man1/fleet.1.gz"
     ln -s node-agent.1.gz "$root/usr/share/man/man1/coreos-cloudinit.1.gz"
     completions=$root/usr/share/bash-completion/completions
     mkdir -p "$completions" "$root/usr/share/zsh/vendor-completions"
@@ -115,6 +125,7 @@ sysext() {
         muster-accounts.service muster-backup.service muster-backup.timer; do
         sed 's,/opt/muster,/usr/lib/muster,g' "$image/systemd/$unit" >"$units/$unit"
     done
+    add_fleet_names "$usr"
     # no installation script creates the socket's owner, and a socket cannot be ordered after muster-accounts.service
     printf '%s\n' '[Socket]' 'ExecStartPre=systemd-sysusers muster.conf' >"$units/fleet.socket.d/10-accounts.conf"
     install -m 644 "$image/systemd/sysusers.conf" "$usr/lib/sysusers.d/muster.conf"

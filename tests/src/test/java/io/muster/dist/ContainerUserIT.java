@@ -46,6 +46,15 @@ class ContainerUserIT {
     }
 
     @Test
+    void memberCreatesTheDataDirectoryOfTheTutorials() {
+        handle.start();
+
+        start("entrypoint /usr/local/bin/etcd --data-dir=/var/etcd/data");
+
+        assertEquals("0", container.shell("stat -c %u /var/etcd/data/member"));
+    }
+
+    @Test
     void serversKeepTheUserOfEarlierImages() {
         handle.start();
         String earlier = start("setpriv --reuid=10000 --regid=10000 --clear-groups etcd --name=m1");

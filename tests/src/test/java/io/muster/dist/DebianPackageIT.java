@@ -2,6 +2,7 @@ package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +37,30 @@ class DebianPackageIT extends OnSystemdMachines {
                   command: start
             """;
 
+    /// As in the tutorials of 2014. Docker mounts /etc/hostname, /etc/hosts and /etc/resolv.conf.
+    private static final String TUTORIAL = """
+            #cloud-config
+            hostname: coreos0
+            manage_etc_hosts: localhost
+            write_files:
+              - path: /etc/resolv.conf
+                content: nameserver 127.0.0.1
+            coreos:
+              etcd:
+                name: coreos0
+                addr: 127.0.0.1:4001
+                bind-addr: 0.0.0.0
+                peer-addr: 127.0.0.1:7001
+              units:
+                - name: etcd.service
+                  command: start
+                - name: fleet.service
+                  command: start
+                  content: |
+                    [Service]
+                    ExecStart=/usr/bin/fleet
+            """;
+
     private Container machine;
 
     @BeforeEach
@@ -49,7 +74,7 @@ class DebianPackageIT extends OnSystemdMachines {
     @Test
     void thePackageIsInstalledBootedThreeTimesAndPurged() {
         String before = machine.shell(FILES);
-        machine.shell("mkdir /var/lib/coreos-install && dpkg --install /tmp/muster.deb >/dev/null");
+        machine.shell("dpkg --install /tmp/muster.deb >/dev/null");
         assertEquals(
                 "",
                 machine.exec("systemd-analyze", "verify", "etcd.service", "etcd2.service", "discovery-server.socket")
@@ -76,9 +101,50 @@ class DebianPackageIT extends OnSystemdMachines {
         machine.shell("systemctl start discovery-server.socket");
         awaitHealth("http://127.0.0.1:8087/health");
 
-        machine.shell("dpkg --purge muster && rm -r /var/lib/coreos-install");
+        machine.shell("rm /var/lib/coreos-install/user_data && dpkg --purge muster");
         assertEquals(before, machine.shell(FILES));
         assertEquals("0", machine.shell("readlink /proc/[0-9]*/exe | grep -c /opt/muster || true"));
+    }
+
+    @Test
+    void tutorialMachineKeepsRunningThroughUpgradeAndReinstallation() {
+        String fleetctl = "fleetctl --request-timeout=60 ";
+        String pid = "systemctl show -P MainPID ";
+        machine.write(Map.of("/root/user-data", TUTORIAL, "/root/hello.service", "[Service]\nExecStart=sleep 1d\n"));
+        machine.shell("dpkg --install /tmp/muster.deb");
+        machine.shell("install -m 600 /root/user-data /var/lib/coreos-install/user_data");
+        machine.await(fleetctl + "list-machines --no-legend | wc -l", "1"::equals);
+        machine.shell("node-agent status --wait");
+        assertEquals(
+                "coreos0\ncoreos0\nnameserver 127.0.0.1",
+                machine.shell("uname -n; cat /etc/hostname /etc/resolv.conf"));
+        machine.shell("grep '^127.*coreos0' /etc/hosts");
+        machine.shell("curl -fsS -X PUT -d '{\"activeSize\":5}' http://127.0.0.1:7001/v2/admin/config");
+
+        machine.shell("touch /etc/fixed && mount --bind -o ro /etc/fixed /etc/fixed");
+        machine.write(Map.of(
+                "/root/files", "#cloud-config\nwrite_files: [{path: /etc/fixed, content: a}, {path: /etc/later}]"));
+        String report = machine.shell("! node-agent apply /root/files 2>&1 && ls /etc/later");
+        assertTrue(report.contains("/etc/fixed: is a mount point"), report);
+
+        machine.shell(fleetctl + "start /root/hello.service");
+        machine.await(pid + "hello.service", number -> number.matches("[1-9][0-9]*"));
+        String hello = machine.shell(pid + "hello.service");
+        String fleetd = machine.shell(pid + "fleet.service");
+        machine.shell("dpkg --install /tmp/muster.deb && systemctl is-active fleet.service");
+        assertNotEquals(fleetd, machine.shell(pid + "fleet.service"));
+        machine.shell(fleetctl + "list-units");
+        assertEquals(hello, machine.shell(pid + "hello.service"));
+
+        machine.shell("systemctl enable muster-backup.timer && dpkg --remove muster && dpkg --install /tmp/muster.deb");
+        machine.await("systemctl is-active etcd fleet hello | xargs", "active active active"::equals);
+        assertEquals("enabled", machine.shell("systemctl is-enabled muster-backup.timer"));
+
+        machine.shell("dpkg --remove muster");
+        machines.reboot(List.of(machine));
+        machine.copy(Packed.once().debian(), "/root/muster.deb");
+        machine.shell("dpkg --install /root/muster.deb");
+        machine.await("systemctl is-active etcd fleet hello | xargs", "active active active"::equals);
     }
 
     /// Each takes the other's place and data, and what is left of the other is purged later.

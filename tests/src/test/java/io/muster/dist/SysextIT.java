@@ -71,6 +71,7 @@ class SysextIT extends OnSystemdMachines {
         machine.await("curl -s " + token, registered -> registered.contains("http://127.0.0.5:2380"));
         machine.shell("systemctl start etcd fleet");
         machine.await("su core -c 'fleetctl list-machines --no-legend' | wc -l", "1"::equals);
+        assertEquals(machine.shell("fleetd --version"), machine.shell("/usr/bin/fleet --version"));
         // fails unless the class-data archive still matches the jars
         machine.shell("MUSTER_JAVA_OPTS=-Xshare:on etcd2 --version");
     }
