@@ -12,6 +12,7 @@ import io.muster.keyspace.Keyspace;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
@@ -20,6 +21,7 @@ import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;
+import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.ListenFailure;
@@ -182,6 +184,16 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public CompletableFuture<CommandOutcome> leave(long id) {
         return parts.members.leave(id);
+    }
+
+    @Override
+    public JoinRules joinRules() {
+        return parts.members.joinRules(history());
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> admit(Admission admission) {
+        return parts.members.admit(admission);
     }
 
     @Override

@@ -2,7 +2,10 @@ package io.muster.member;
 
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.access.AccessChange;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberPlan;
+import io.muster.member.cluster.JoinRules;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -17,6 +20,13 @@ public interface MemberAdministration extends MemberStatus {
 
     /// The same for a v3 call, which is checked by default ([ReconfigCheck]).
     CompletableFuture<CommandOutcome> changeForV3(MemberChange change);
+
+    /// The rules for a join, as of what this member has applied.
+    JoinRules joinRules();
+
+    /// Adds a member to the place that [#joinRules] have offered. Below [MemberPlan#CLUSTER_VERSION], a replaced member
+    /// is removed first.
+    CompletableFuture<CommandOutcome> admit(Admission admission);
 
     /// Removes a member unless that could cost the quorum, and lowers the target size. For a member that is already
     /// removed, it closes a vacancy if there is one. Completes like [#change(MemberChange)].

@@ -5,11 +5,15 @@ import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.reboot.Reboots;
 import io.muster.keyspace.store.Store;
+import io.muster.member.cluster.JoinRules;
 import io.muster.member.cluster.Membership;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.queue.RaftFailures;
@@ -39,6 +43,8 @@ final class MembershipTasks {
     private final AddressMover mover;
     private final MemberTracker tracker;
     private final PendingGroupChanges groupChanges;
+    private final Absences absences;
+    private final Succession succession;
     private final Reconfiguration reconfiguration;
 
     /// The parts of the member that the tasks use.
@@ -95,6 +101,9 @@ final class MembershipTasks {
                 () -> known.members().stream().map(MemberInfo::id).toList(),
                 2 * election.toNanos(),
                 setup.scheduler());
+        this.absences = new Absences(initial.self().id(), engine, links, election, setup.scheduler());
+        this.succession = new Succession(
+                engine, store, keyspace, id -> remove(id, true, keyspace::propose), election, setup.scheduler());
         this.reconfiguration = new Reconfiguration(
                 initial.self().id(),
                 engine,
@@ -102,6 +111,7 @@ final class MembershipTasks {
                 known::members,
                 links::isConnected,
                 id -> engine.isSilent(id, election),
+                succession::holdsBack,
                 known::thisMemberIsGone);
     }
 
@@ -125,6 +135,40 @@ final class MembershipTasks {
                 () -> store.members().removed().contains(id)
                         ? leaving.propose(new Command.ChangeMembers(new MemberChange.Remove(id), known.born(), true))
                         : remove(id, true, leaving),
+                failure -> failure);
+    }
+
+    /// See [MemberAdministration#joinRules].
+    JoinRules joinRules(long history) {
+        ClusterRecord cluster = store.cluster();
+        return new JoinRules(
+                initial.clusterId(),
+                history,
+                cluster,
+                store.members().knowing(known.born()),
+                cluster.plan().target(initialSize()),
+                engine.group().voters(),
+                absences.ofMembers(),
+                absences.ofNewcomer(cluster.plan().newcomer()),
+                Reboots.of(store::look));
+    }
+
+    /// See [MemberAdministration#admit].
+    CompletableFuture<CommandOutcome> admit(Admission admission) {
+        var addition = new MemberChange.Add(admission.member());
+        if (store.cluster().version() < MemberPlan.CLUSTER_VERSION) {
+            return admission.replaces() == 0
+                    ? change(addition)
+                    : change(new MemberChange.Remove(admission.replaces()))
+                            .thenCompose(outcome -> outcome instanceof MembershipOutcome(MemberVerdict verdict, long _)
+                                            && verdict == MemberVerdict.DONE
+                                    ? change(addition)
+                                    : CompletableFuture.completedFuture(outcome));
+        }
+        var command = new Command.Admit(admission, known.born(), initialSize());
+        boolean checked = reconfigCheck == ReconfigCheck.ALL && admission.replaces() == 0 && !admission.abandons();
+        return clients.onceCaughtUp(
+                () -> checked ? ifSafe(addition, true, _ -> keyspace.propose(command)) : keyspace.propose(command),
                 failure -> failure);
     }
 
@@ -212,6 +256,8 @@ final class MembershipTasks {
 
     /// For the engine's thread.
     void tick() {
+        absences.tick(store.cluster().plan().newcomer(), known::members);
+        succession.tick();
         reconfiguration.tick();
         groupChanges.tick();
         learners.tick();

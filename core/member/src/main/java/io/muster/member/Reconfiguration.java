@@ -34,6 +34,7 @@ public final class Reconfiguration {
     private final Supplier<List<MemberInfo>> members;
     private final LongPredicate connected;
     private final LongPredicate silent;
+    private final LongPredicate heldBack;
     private final Runnable lastOneGone;
     private boolean underWay;
 
@@ -41,6 +42,7 @@ public final class Reconfiguration {
     /// @param members all present members, including those that have not published a name yet
     /// @param connected whether a member is connected
     /// @param silent whether a member has stopped responding to this leader
+    /// @param heldBack whether a new member must not get its vote yet
     /// @param lastOneGone called when the log of an earlier release has removed this member as the last one
     Reconfiguration(
             long self,
@@ -49,6 +51,7 @@ public final class Reconfiguration {
             Supplier<List<MemberInfo>> members,
             LongPredicate connected,
             LongPredicate silent,
+            LongPredicate heldBack,
             Runnable lastOneGone) {
         this.self = self;
         this.engine = engine;
@@ -56,6 +59,7 @@ public final class Reconfiguration {
         this.members = members;
         this.connected = connected;
         this.silent = silent;
+        this.heldBack = heldBack;
         this.lastOneGone = lastOneGone;
     }
 
@@ -78,7 +82,11 @@ public final class Reconfiguration {
         for (MemberInfo member : present) {
             boolean learns =
                     group.members().contains(member.id()) && !group.voters().contains(member.id());
-            if (learns && !member.learner() && !member.name().isEmpty() && engine.hasCaughtUp(member.id())) {
+            if (learns
+                    && !member.learner()
+                    && !member.name().isEmpty()
+                    && !heldBack.test(member.id())
+                    && engine.hasCaughtUp(member.id())) {
                 take(GroupStep.PROMOTE, member.id());
                 return;
             }

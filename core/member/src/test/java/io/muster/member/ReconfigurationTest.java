@@ -35,6 +35,7 @@ class ReconfigurationTest {
             () -> members,
             connected::contains,
             silent::contains,
+            _ -> false,
             () -> {});
 
     /// Whoever is named is seen by clients, who then may switch off any one of three: the two others must be able to

@@ -66,21 +66,17 @@ final class ClusterStart {
         }
         if (config.join().isPresent()) {
             JoinSettings settings = config.join().get();
-            Optional<List<String>> endpoints =
-                    settings.isAuto() ? runningCluster(config, tls) : Optional.of(settings.endpoints());
-            if (endpoints.isPresent()) {
-                return Joiner.join(config, settings, endpoints.get(), tls);
+            if (!settings.isAuto()) {
+                return Joiner.join(config, settings, tls);
+            }
+            Optional<KnownCluster> known = ClusterLookup.peek(config);
+            Optional<StartRole> role =
+                    known.isEmpty() ? Optional.empty() : AutoJoin.find(config, settings, known.get(), tls);
+            if (role.isPresent()) {
+                return role.get();
             }
         }
         return config.joining() ? joined(config, tls) : founded(config, tls);
-    }
-
-    private static Optional<List<String>> runningCluster(ServerConfig config, ClientTls tls)
-            throws StartFailure, InterruptedException {
-        Optional<KnownCluster> known = ClusterLookup.peek(config);
-        return known.isEmpty()
-                ? Optional.empty()
-                : AutoJoin.find(config, known.get().initial(), tls);
     }
 
     private static StartRole founded(ServerConfig config, ClientTls tls) throws StartFailure, InterruptedException {

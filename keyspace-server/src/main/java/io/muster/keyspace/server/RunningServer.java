@@ -76,11 +76,12 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
         try {
             if (proxy) {
-                return ProxyServer.start(config, tls, sockets);
+                return startProxy(config, tls, sockets, machine);
             }
             ClientSockets.checkPeers(config.addresses().listenPeers());
             return switch (ClusterStart.find(config, tls.toPeers())) {
                 case StartRole.Member(Membership membership, Optional<ClusterMode> inherited) -> {
+                    ProxyConversion.clear(config.dataDir());
                     MemberMode own = isNew
                             ? MemberMode.begin(config, tls, inherited.orElse(mode))
                             : MemberMode.resume(config, tls, !origin.isEmpty(), mode);
@@ -89,7 +90,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
                 }
                 case StartRole.Proxy _ -> {
                     log.info("discovery cluster full, falling back to proxy");
-                    yield ProxyServer.start(config, tls, sockets);
+                    yield startProxy(config, tls, sockets, machine);
                 }
                 case StartRole.Standby standby -> StandbyServer.start(config, tls, sockets, standby);
             };
@@ -97,6 +98,14 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             sockets.close();
             throw e;
         }
+    }
+
+    private static RunningServer startProxy(
+            ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, Machine machine)
+            throws StartFailure, InterruptedException {
+        return config.promotesProxy()
+                ? StandbyServer.ofProxy(config, tls, sockets, machine)
+                : ProxyServer.start(config, tls, sockets);
     }
 
     private static ClusterMode modeOfNew(ServerConfig config) throws StartFailure {
@@ -147,6 +156,13 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
             throw bothKinds(config.dataDir());
         }
         boolean asked = config.mode() == ServerMode.PROXY;
+        if (asked && !member && config.join().isPresent()) {
+            log.warn("--join has no effect with --proxy; set --proxy=off to make this server a member");
+        }
+        if (proxy && config.convertsProxy()) {
+            log.info("--join converts this proxy to a member");
+            return false;
+        }
         if (member || proxy) {
             String before = member ? "member" : "proxy";
             if (member == asked) {

@@ -3,39 +3,61 @@ package io.muster.keyspace.server;
 import io.muster.common.os.Reason;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
+import io.muster.keyspace.server.bootstrap.PlaceSource;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.join.PlaceSearch;
 import io.muster.keyspace.server.proxy.ClusterFile;
-import io.muster.keyspace.server.v04.MachineStart;
+import io.muster.keyspace.server.v04.MachineStandby;
 import io.muster.member.Machine;
-import io.muster.member.cluster.Membership;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A machine beyond the active ones of a cluster, as in etcd 0.4. It forwards requests to the active
-/// machines, and becomes a member as soon as there is room.
+/// A proxy that becomes a member as soon as the cluster has a place for it: with `--join auto`, or as in etcd 0.4.
 public final class StandbyServer implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyServer.class);
 
     private final ServerConfig config;
     private final ServerTlsSetup tls;
+    private final Machine machine;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
 
     // Guarded by this.
     private RunningServer current;
+    private volatile boolean failed;
 
-    private StandbyServer(ServerConfig config, ServerTlsSetup tls, StartRole.Standby standby, RunningServer proxy) {
+    private StandbyServer(
+            ServerConfig config, ServerTlsSetup tls, Machine machine, PlaceSource places, RunningServer proxy) {
         this.config = config;
         this.tls = tls;
+        this.machine = machine;
         this.current = proxy;
-        this.thread = Thread.ofPlatform().name("standby").daemon().unstarted(() -> standBy(standby));
+        this.thread = Thread.ofPlatform().name("standby").daemon().unstarted(() -> standBy(places));
     }
 
-    /// Starts a standby, which serves clients when this returns.
+    /// Starts a proxy with `--join auto`, which serves clients when this returns.
+    ///
+    /// @param sockets closed together with the standby
+    static StandbyServer ofProxy(ServerConfig config, ServerTlsSetup tls, ClientSockets sockets, Machine machine)
+            throws StartFailure, InterruptedException {
+        var places =
+                new PlaceSearch(config, config.join().orElseThrow(), () -> ClusterLookup.peek(config), tls.toPeers());
+        try {
+            var server = new StandbyServer(config, tls, machine, places, ProxyServer.start(config, tls, sockets));
+            LOG.info("--join=auto: this proxy becomes a member when the cluster has a place for it");
+            server.thread.start();
+            return server;
+        } catch (StartFailure | InterruptedException | RuntimeException e) {
+            places.close();
+            throw e;
+        }
+    }
+
+    /// Starts a standby of etcd 0.4, which serves clients when this returns.
     ///
     /// @param sockets closed together with the standby
     static StandbyServer start(
@@ -51,7 +73,8 @@ public final class StandbyServer implements RunningServer {
             throw new StartFailure("cannot use " + Reason.of(config.dataDir(), e), e);
         }
         ProxyServer proxy = ProxyServer.start(config, tls, sockets, file, standby.peerUrls());
-        StandbyServer server = new StandbyServer(config, tls, standby, proxy);
+        StandbyServer server = new StandbyServer(
+                config, tls, Machine.REAL, new MachineStandby(config.member(0), file, standby), proxy);
         server.thread.start();
         return server;
     }
@@ -68,77 +91,58 @@ public final class StandbyServer implements RunningServer {
 
     @Override
     public synchronized int exitStatus() {
-        return current.exitStatus();
+        return failed ? StartFailure.REFUSED : current.exitStatus();
     }
 
     @Override
     public synchronized void close() {
         if (closed.getCount() > 0) {
             closed.countDown();
-            thread.interrupt();
+            if (!thread.equals(Thread.currentThread())) {
+                thread.interrupt();
+            }
             current.close();
         }
     }
 
-    private void standBy(StartRole.Standby first) {
-        StartRole.Standby standby = first;
+    private void standBy(PlaceSource places) {
         try {
-            while (true) {
-                Thread.sleep(standby.syncInterval());
-                switch (ask(standby)) {
-                    case StartRole.Member member -> {
-                        becomeMember(member.membership()).awaitStop();
-                        close();
-                        return;
-                    }
-                    case StartRole.Standby still -> standby = still;
-                    case StartRole.Proxy _ -> throw new IllegalStateException("a standby of 0.4 never becomes a proxy");
-                }
+            StartRole.Member role;
+            try (places) {
+                role = places.awaitPlace();
             }
+            becomeMember(role).awaitStop();
         } catch (InterruptedException e) {
             LOG.debug("no longer standing by");
         } catch (StartFailure e) {
             LOG.error("this machine was accepted, but cannot start as a member: {}", e.getMessage());
-            close();
+            failed = true;
+        } catch (RuntimeException e) {
+            LOG.error("this machine cannot become a member", e);
+            failed = true;
         }
+        close();
     }
 
-    private StartRole ask(StartRole.Standby standby) throws InterruptedException {
-        List<String> peerUrls = known(standby.peerUrls());
-        try {
-            return MachineStart.askAgain(config.member(0), peerUrls);
-        } catch (StartFailure e) {
-            LOG.warn("still standing by: {}", e.getMessage());
-            return standby;
-        }
-    }
-
-    // The members may have changed since.
-    private List<String> known(List<String> before) {
-        try {
-            return ClusterFile.ofStandby(config.dataDir()).read().orElse(before);
-        } catch (IOException e) {
-            return before;
-        }
-    }
-
-    private synchronized RunningServer becomeMember(Membership membership) throws StartFailure, InterruptedException {
+    private synchronized RunningServer becomeMember(StartRole.Member role) throws StartFailure, InterruptedException {
         if (closed.getCount() == 0) {
             throw new InterruptedException("closed in the meantime");
         }
-        LOG.info("there is room among the active machines: joining them");
+        LOG.info("the cluster has a place: this proxy becomes a member");
         current.close();
+        ProxyConversion.clear(config.dataDir());
         ClientSockets sockets = ClientSockets.bind(config.addresses().listenClients(), "listen-client-urls");
         try {
             ClientSockets.checkPeers(config.addresses().listenPeers());
             current = KeyspaceServer.start(
                     new MemberLaunch(
                             config,
-                            membership,
+                            role.membership(),
                             tls,
-                            MemberMode.begin(config, tls, ModeRules.ofSettings(config)),
+                            MemberMode.begin(
+                                    config, tls, role.inherited().orElseGet(() -> ModeRules.ofSettings(config))),
                             null,
-                            Machine.REAL,
+                            machine,
                             MemberLaunch.UNLIMITED),
                     sockets);
             return current;

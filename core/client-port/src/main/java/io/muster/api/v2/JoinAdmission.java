@@ -4,30 +4,30 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.MembershipOutcome;
-import io.muster.keyspace.membership.ClusterMembers;
-import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberVerdict;
-import io.muster.member.MemberStores;
+import io.muster.member.MemberView;
+import io.muster.member.cluster.JoinOffer;
+import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.JoinProtocol.Admitted;
+import io.muster.member.cluster.JoinProtocol.Applicant;
+import io.muster.member.cluster.JoinProtocol.AutoOrder;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
-import io.muster.member.cluster.MemberIds;
+import io.muster.member.cluster.JoinRules;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// The cluster's side of `--join`. Its methods block.
 ///
-/// Neither of its changes can cost the quorum: a removed member was unreachable, and an added one has no vote until it
-/// has caught up.
+/// No join can cost the quorum: a replaced member is unreachable, and a new one has no vote until it has caught up.
 ///
-/// @param changes proposes a change on behalf of the caller
-record JoinAdmission(MemberStores member, Function<MemberChange, CommandOutcome> changes) {
+/// @param admissions proposes an admission on behalf of the caller
+record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admissions) {
     /// A refusal, with its HTTP status.
     static final class NotAdmitted extends Exception {
         private static final long serialVersionUID = 1;
@@ -40,18 +40,33 @@ record JoinAdmission(MemberStores member, Function<MemberChange, CommandOutcome>
         }
     }
 
+    private record Planned(JoinPlan plan, Admission admission) {}
+
     JoinPlan plan(Candidate candidate) throws NotAdmitted {
+        return prepare(candidate, rules -> rules.place(candidate)).plan();
+    }
+
+    JoinPlan plan(Applicant applicant) throws NotAdmitted {
+        return prepare(applicant.candidate(), rules -> rules.place(applicant)).plan();
+    }
+
+    Admitted commit(JoinOrder order) throws NotAdmitted {
+        return commit(prepare(order.candidate(), rules -> rules.place(order.candidate())), order.plan());
+    }
+
+    Admitted commit(AutoOrder order) throws NotAdmitted {
+        return commit(prepare(order.applicant().candidate(), rules -> rules.place(order.applicant())), order.plan());
+    }
+
+    private Planned prepare(Candidate candidate, Function<JoinRules, JoinOffer> offer) throws NotAdmitted {
         if (!new QuorumProbe(member).agrees().join()) {
             throw new NotAdmitted(
                     503,
                     "it has no quorum; start the other members or, if they are permanently lost, run etcdctl recover on a survivor");
         }
         List<MemberInfo> members = member.members();
-        long reserved = idFor(candidate);
-        List<MemberInfo> matching = members.stream()
-                .filter(each -> candidate.matches(each) || each.id() == reserved)
-                .toList();
-        for (MemberInfo match : matching) {
+        JoinRules rules = member.joinRules();
+        for (MemberInfo match : rules.matching(candidate)) {
             if (isLive(match, members)) {
                 throw new NotAdmitted(
                         409,
@@ -63,53 +78,21 @@ record JoinAdmission(MemberStores member, Function<MemberChange, CommandOutcome>
                                 + ", or stop that member");
             }
         }
-        if (matching.size() > 1) {
-            throw new NotAdmitted(
-                    409,
-                    "the members " + matching.stream().map(MemberInfo::hexId).toList()
-                            + " have this name or peer URL; remove the lost ones with etcdctl member remove");
-        }
-        if (members.stream()
-                        .filter(each -> each.learner() && !matching.contains(each))
-                        .count()
-                >= ClusterMembers.LEARNERS_MAX) {
-            throw new NotAdmitted(409, "the cluster has too many learners; promote or remove one");
-        }
-        return new JoinPlan(
-                member.clusterId(),
-                member.history(),
-                matching.isEmpty() ? 0 : matching.getFirst().id(),
-                members);
+        return switch (offer.apply(rules)) {
+            case JoinOffer.Open(Admission admission, long suspect) ->
+                new Planned(new JoinPlan(member.clusterId(), member.history(), suspect, members), admission);
+            case JoinOffer.Busy(String reason) -> throw new NotAdmitted(503, reason);
+            case JoinOffer.Conflict(String reason) -> throw new NotAdmitted(409, reason);
+            case JoinOffer.Full(String reason) -> throw new NotAdmitted(JoinProtocol.NO_PLACE, reason);
+        };
     }
 
-    Admitted commit(JoinOrder order) throws NotAdmitted {
-        Candidate candidate = order.candidate();
-        JoinPlan plan = plan(candidate);
-        if (!plan.hasEffectOf(order.plan())) {
+    private Admitted commit(Planned planned, JoinPlan ordered) throws NotAdmitted {
+        if (!planned.plan().hasEffectOf(ordered)) {
             throw new NotAdmitted(503, "the members have changed meanwhile");
         }
-        if (plan.replaces() != 0) {
-            change(new MemberChange.Remove(plan.replaces()));
-        }
-        long id = idFor(candidate);
-        change(new MemberChange.Add(new MemberInfo(id, "", candidate.peerUrls(), List.of())));
-        return new Admitted(id, member.members());
-    }
-
-    // A member has no name until it has started. Its ID follows from the name, so the log accepts only one of two
-    // servers that join under the same name at once.
-    private long idFor(Candidate candidate) {
-        Set<Long> renamed = member.members().stream()
-                .filter(each -> !each.name().isEmpty() && !each.name().equals(candidate.name()))
-                .map(MemberInfo::id)
-                .collect(Collectors.toSet());
-        for (int generation = 0; ; generation++) {
-            long id = MemberIds.member(
-                    List.of(candidate.name()), " " + member.clusterId() + " " + member.history() + " " + generation);
-            if (!member.wasRemoved(id) && !renamed.contains(id)) {
-                return id;
-            }
-        }
+        admit(planned.admission());
+        return new Admitted(planned.admission().member().id(), member.members());
     }
 
     // It may be cut off from this member only.
@@ -134,8 +117,8 @@ record JoinAdmission(MemberStores member, Function<MemberChange, CommandOutcome>
         return false;
     }
 
-    private void change(MemberChange change) throws NotAdmitted {
-        CommandOutcome outcome = changes.apply(change);
+    private void admit(Admission admission) throws NotAdmitted {
+        CommandOutcome outcome = admissions.apply(admission);
         if (outcome instanceof Failure failure) {
             throw new NotAdmitted(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
         }

@@ -7,6 +7,8 @@ import io.muster.http.server.Exchange;
 import io.muster.http.server.Routes;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.JoinProtocol;
+import io.muster.member.cluster.JoinProtocol.Applicant;
+import io.muster.member.cluster.JoinProtocol.AutoOrder;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import java.io.IOException;
@@ -22,27 +24,21 @@ record JoinApi(MemberView member, BooleanSupplier open) {
     }
 
     void addTo(Routes routes) {
-        routes.serve(
-                JoinProtocol.PLAN,
-                "POST",
-                Audience.ADMIN,
-                Body.JSON,
-                context ->
-                        serve(context, (admission, body) -> admission.plan(JoinProtocol.read(body, Candidate.class))));
-        routes.serve(
-                JoinProtocol.COMMIT,
-                "POST",
-                Audience.ADMIN,
-                Body.JSON,
-                context -> serve(
-                        context, (admission, body) -> admission.commit(JoinProtocol.read(body, JoinOrder.class))));
+        add(routes, JoinProtocol.PLAN, (to, body) -> to.plan(JoinProtocol.read(body, Candidate.class)));
+        add(routes, JoinProtocol.COMMIT, (to, body) -> to.commit(JoinProtocol.read(body, JoinOrder.class)));
+        add(routes, JoinProtocol.AUTO_PLAN, (to, body) -> to.plan(JoinProtocol.read(body, Applicant.class)));
+        add(routes, JoinProtocol.AUTO_COMMIT, (to, body) -> to.commit(JoinProtocol.read(body, AutoOrder.class)));
+    }
+
+    private void add(Routes routes, String path, Step step) {
+        routes.serve(path, "POST", Audience.ADMIN, Body.JSON, context -> serve(context, step));
     }
 
     private void serve(Context context, Step step) {
         byte[] body = context.bodyAsBytes();
         AdminChange admin = new AdminChange(member, Exchange.of(context));
         var admission = new JoinAdmission(
-                member, change -> admin.propose(() -> member.change(change)).join());
+                member, admitted -> admin.propose(() -> member.admit(admitted)).join());
         context.future(() ->
                 CompletableFuture.runAsync(() -> respond(context, step, admission, body), Thread::startVirtualThread));
     }

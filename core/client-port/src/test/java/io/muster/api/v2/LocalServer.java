@@ -21,13 +21,17 @@ import io.muster.keyspace.Read;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.fixture.ManualClock;
+import io.muster.keyspace.membership.Admission;
+import io.muster.keyspace.membership.ClusterMembers;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.reboot.Reboots;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.LocalKeyspace;
 import io.muster.keyspace.store.Survey;
 import io.muster.member.MemberView;
+import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.MemberFigures;
@@ -235,6 +239,25 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> leave(long id) {
         return change(new MemberChange.Remove(id));
+    }
+
+    @Override
+    public JoinRules joinRules() {
+        return new JoinRules(
+                clusterId(),
+                history(),
+                cluster(),
+                ClusterMembers.of(members(), List.of()),
+                targetSize(),
+                voters(),
+                Map.of(),
+                Duration.ZERO,
+                Reboots.NONE);
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> admit(Admission admission) {
+        return change(new MemberChange.Add(admission.member()));
     }
 
     @Override

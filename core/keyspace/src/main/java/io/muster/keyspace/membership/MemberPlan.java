@@ -36,7 +36,7 @@ public record MemberPlan(int targetSize, long newcomer, long replaces, long last
 
     public Ruling admit(Admission admission, ClusterMembers members, int initialSize) {
         boolean outdated = admission.previous() != newcomer
-                || (!admission.abandons() && predecessor(members).isPresent())
+                || admission.heldBack() != predecessor(members).isPresent()
                 || (admission.replaces() != 0
                         && members.member(admission.replaces()).isEmpty());
         if (outdated) {

@@ -95,7 +95,7 @@ final class Safeguard {
         }));
     }
 
-    private static Key note(String machine) {
+    static Key note(String machine) {
         // A leading underscore would hide the note from listings.
         return NOTES.child(RebootLock.segment(machine).replaceFirst("^_", "%5F"));
     }

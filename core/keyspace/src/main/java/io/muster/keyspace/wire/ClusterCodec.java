@@ -59,13 +59,13 @@ final class ClusterCodec {
         Admission admission = admit.admission();
         MemberCodec.write(out, admission.member());
         out.number(admission.replaces()).number(admission.previous());
-        out.flag(admission.abandons()).flag(admission.grows());
+        out.flag(admission.heldBack()).flag(admission.abandons()).flag(admission.grows());
         out.list(admit.founders(), MemberCodec::write);
         out.number(admit.initialSize());
     }
 
     static Command.Admit readAdmit(ByteReader in) {
-        var admission = new Admission(MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag());
+        var admission = new Admission(MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag(), in.flag());
         return new Command.Admit(admission, in.list(MemberCodec::read), clusterSize(in));
     }
 

@@ -3,8 +3,10 @@ package io.muster.keyspace.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.muster.keyspace.Command;
+import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
@@ -87,6 +89,21 @@ class ClusterRecordTest {
         assertEquals(7, snapshot()[0]);
         assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
         assertEquals(0, store.index());
+    }
+
+    @Test
+    void thePlanEndsWithItsClusterAndTheFirstTokenCredentialDoesNot() {
+        report(Map.of(1L, 4));
+        var member = new MemberInfo(-2, "", List.of("http://b:2380"), List.of());
+        apply(new Command.Admit(new Admission(member, 0, 0, false, false, true), List.of(), 3));
+        apply(new Command.SetTokenCredential("first"));
+        apply(new Command.SetTokenCredential("second"));
+
+        assertEquals(new MemberPlan(3, -2, 0, 0), store.cluster().plan());
+        assertEquals(8, snapshot()[0]);
+        assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
+        assertEquals(MemberPlan.NONE, store.cluster().forNewCluster().plan());
+        assertEquals("first", store.cluster().forNewCluster().tokenCredential());
     }
 
     private void apply(Command command) {

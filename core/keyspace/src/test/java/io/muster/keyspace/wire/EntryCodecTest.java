@@ -52,7 +52,8 @@ class EntryCodecTest {
             new Command.MergeMode(new ClusterMode(ClusterMode.Source.DATA, 306, true, 302, true, false)),
             new Command.EndRepair(new RepairGrant(7, 1)),
             new Command.Admit(
-                    new Admission(new MemberInfo(-2, "", List.of("http://a:2380"), List.of()), -7, 9, true, false),
+                    new Admission(
+                            new MemberInfo(-2, "", List.of("http://a:2380"), List.of()), -7, 9, false, true, false),
                     List.of(new MemberInfo(-7, "", List.of("http://b:2380"), List.of())),
                     3),
             new Command.Leave(-3, new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true), 5),

@@ -15,6 +15,15 @@ public final class JoinProtocol {
     /// Takes a [JoinOrder], and returns [Admitted] if its plan still holds.
     public static final String COMMIT = "/muster/join";
 
+    /// Like [#PLAN] for an [Applicant], which gets only a place that is open.
+    public static final String AUTO_PLAN = "/muster/join/auto/plan";
+
+    /// Like [#COMMIT] for an [AutoOrder].
+    public static final String AUTO_COMMIT = "/muster/join/auto";
+
+    /// The status for an [Applicant] while no place is open.
+    public static final int NO_PLACE = 412;
+
     private static final ObjectMapper JSON = new ObjectMapper()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(
@@ -41,9 +50,17 @@ public final class JoinProtocol {
         }
     }
 
+    /// A server with `--join auto`, which never raises the target size.
+    ///
+    /// @param replaceAfterMillis how long any member must have been unreachable to be replaced; 0 for never
+    public record Applicant(Candidate candidate, long replaceAfterMillis) {}
+
+    /// The request of an [Applicant] to carry out a plan.
+    public record AutoOrder(Applicant applicant, JoinPlan plan) {}
+
     /// What a join would do.
     ///
-    /// @param replaces the ID of the unreachable member that it removes; 0 for none
+    /// @param replaces the ID of the unreachable member with the same name or peer URL; 0 for none
     public record JoinPlan(long clusterId, long history, long replaces, List<MemberInfo> members) {
         public boolean hasHistoryOf(JoinPlan other) {
             return clusterId == other.clusterId && history == other.history;

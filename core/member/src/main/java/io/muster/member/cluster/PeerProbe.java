@@ -30,9 +30,15 @@ public sealed interface PeerProbe {
 
     /// Asks all peer URLs of these members at once.
     static List<PeerProbe> all(WebClient http, List<MemberInfo> members) throws InterruptedException {
+        return at(
+                http,
+                members.stream().flatMap(member -> member.peerUrls().stream()).toList());
+    }
+
+    /// Asks these peer URLs at once.
+    static List<PeerProbe> at(WebClient http, List<String> peerUrls) throws InterruptedException {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Callable<PeerProbe>> requests = members.stream()
-                    .flatMap(member -> member.peerUrls().stream())
+            List<Callable<PeerProbe>> requests = peerUrls.stream()
                     .distinct()
                     .<Callable<PeerProbe>>map(url -> () -> twice(http, url))
                     .toList();

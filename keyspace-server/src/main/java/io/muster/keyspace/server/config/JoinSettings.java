@@ -1,9 +1,11 @@
 package io.muster.keyspace.server.config;
 
+import io.muster.common.flags.Durations;
 import io.muster.common.tls.TlsFiles;
 import io.muster.http.tls.TlsSettings;
 import io.muster.member.cluster.PeerUrl;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,12 +17,24 @@ import java.util.stream.Stream;
 /// @param endpoints client URLs of the cluster; empty for `auto`
 /// @param login `name:password`; empty for none
 /// @param tls the files for connections to client ports
-public record JoinSettings(List<String> endpoints, String login, TlsFiles tls) {
+/// @param replaceAfter how long any member must have been unreachable to be replaced; zero for never
+public record JoinSettings(List<String> endpoints, String login, TlsFiles tls, Duration replaceAfter) {
+    // A member must survive a restart of its process.
+    private static final Duration REPLACE_AFTER_MIN = Duration.ofSeconds(10);
 
     /// Empty without `--join`.
     static Optional<JoinSettings> read(FlagValues values, TlsSettings clients, Consumer<String> faults) {
         String join = values.text("join");
+        String after = values.text("join-replace-after");
+        Duration replaceAfter = Durations.parse(after, Durations.GO_MAX).orElse(Duration.ZERO);
+        if (!after.matches("0[a-z]*") && replaceAfter.compareTo(REPLACE_AFTER_MIN) < 0) {
+            faults.accept(
+                    "--join-replace-after=" + after + " is out of range; use 10s or more, and longer than a reboot");
+        }
         if (join.isEmpty()) {
+            if (replaceAfter.isPositive()) {
+                faults.accept("--join-replace-after needs --join=auto; set that too");
+            }
             return Optional.empty();
         }
         List<String> endpoints = join.equals("auto")
@@ -55,7 +69,8 @@ public record JoinSettings(List<String> endpoints, String login, TlsFiles tls) {
                 login,
                 certificate == null
                         ? new TlsFiles(own.certificate(), own.key(), authorities)
-                        : new TlsFiles(certificate, key, authorities)));
+                        : new TlsFiles(certificate, key, authorities),
+                replaceAfter));
     }
 
     public boolean isAuto() {

@@ -47,6 +47,16 @@ public record ServerConfig(
         return clients.dialect();
     }
 
+    /// Whether a proxy that fell back from discovery becomes a member when a place opens.
+    public boolean promotesProxy() {
+        return mode != ServerMode.PROXY && join.filter(JoinSettings::isAuto).isPresent();
+    }
+
+    /// Whether a former proxy starts as a new member.
+    public boolean convertsProxy() {
+        return mode != ServerMode.PROXY && join.filter(named -> !named.isAuto()).isPresent();
+    }
+
     public Path dataDir() {
         return data.dataDir();
     }

@@ -2,16 +2,19 @@ package io.muster.keyspace.server.join;
 
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
-import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
+import io.muster.keyspace.server.bootstrap.KnownCluster;
+import io.muster.keyspace.server.bootstrap.StartRole;
+import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.ServerMode;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.PeerProbe;
-import io.muster.member.cluster.RunningCluster;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -23,68 +26,84 @@ public final class AutoJoin {
 
     private AutoJoin() {}
 
-    /// The client URLs of the cluster to join; empty for the normal bootstrap.
-    ///
-    /// @param initial the initial members, from the configuration or a full discovery token
-    public static Optional<List<String>> find(ServerConfig config, InitialCluster initial, ClientTls tls)
+    /// This server's role in the running cluster; empty for the normal bootstrap.
+    public static Optional<StartRole> find(
+            ServerConfig config, JoinSettings settings, KnownCluster known, ClientTls tls)
             throws StartFailure, InterruptedException {
+        InitialCluster initial = known.initial();
         Candidate self = new Candidate(config.name(), config.peerUrls());
-        if (initial.members().size() == 1 && self.matches(initial.members().getFirst())) {
+        boolean listed = initial.members().stream().anyMatch(self::matches);
+        List<String> others = Sighting.addresses(known).stream()
+                .filter(url -> !self.peerUrls().contains(url))
+                .toList();
+        if (listed && initial.members().size() == 1 && known.hints().stream().noneMatch(others::contains)) {
             // It could not find members that were added later, and would start a second cluster beside them.
             throw new StartFailure(
                     "cannot join: --join=auto needs other initial members; omit it for the first start, or name client URLs in --join");
         }
-        List<PeerProbe> probes;
+        Sighting seen;
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
-            probes = PeerProbe.all(
-                    http,
-                    initial.members().stream()
-                            .filter(member -> !self.sharesUrlWith(member))
-                            .toList());
+            seen = Sighting.at(http, others, known, listed && known.publishedId() == 0);
         }
-        List<MemberInfo> members = PeerProbe.responding(probes).stream()
-                .map(PeerProbe.Responding::cluster)
-                .filter(RunningCluster::hasStarted)
-                .flatMap(cluster -> cluster.members().stream())
-                .toList();
-        boolean listed = initial.members().stream().anyMatch(self::matches);
+        List<MemberInfo> members = seen.members();
         if (members.isEmpty()) {
-            List<String> results = probes.stream().map(PeerProbe::describe).toList();
-            if (listed && isDiscovered(config) && initial.members().stream().noneMatch(self::sharesUrlWith)) {
-                // The normal bootstrap would make it a proxy for good.
-                throw new StartFailure("cannot join: " + config.name()
-                        + " is registered with another peer URL, and no member responds " + results
-                        + "; start the members, or name their client URLs in --join");
+            if (listed) {
+                requireBootstrappable(config, initial, seen);
             }
-            if (listed
-                    && probes.stream()
-                            .anyMatch(probe -> probe instanceof PeerProbe.Unverified found
-                                    && found.reason().startsWith("TLS"))) {
-                throw new StartFailure("cannot join: cannot tell whether the cluster runs " + results
-                        + "; correct the --peer-* TLS flags");
-            }
-            LOG.info("--join=auto found no running cluster {}", results);
+            LOG.info("--join=auto found no running cluster {}", seen.describe());
             return Optional.empty();
         }
-        // A machine beyond the size of the discovery token becomes a proxy, as without the flag.
-        boolean surplus = !listed && members.stream().noneMatch(self::matches);
-        if (surplus || isAwaited(config, initial, members)) {
+        if (isAwaited(config, initial, members)) {
             return Optional.empty();
         }
         if (!config.joining()
-                && PeerProbe.responding(probes).stream()
-                        .anyMatch(found -> found.cluster().clusterId() != initial.clusterId())
+                && seen.responses().stream().anyMatch(found -> found.clusterId() != initial.clusterId())
                 && !isDiscovered(config)) {
             throw new StartFailure(
                     "cannot join: the running cluster was bootstrapped with other members or another --initial-cluster-token; to join it, set --initial-cluster-state=existing, or name client URLs in --join");
         }
-        // The password must not leave unencrypted if this member's own clients use TLS.
-        boolean secure = config.addresses().advertiseClients().stream().anyMatch(ServerUrl::secure);
-        return Optional.of(members.stream()
-                .flatMap(member -> member.clientUrls().stream())
-                .filter(url -> url.startsWith("https:") || (!secure && url.startsWith("http:")))
-                .distinct()
-                .toList());
+        return Optional.of(
+                join(config, settings, seen, listed || members.stream().anyMatch(self::matches), tls));
+    }
+
+    /// @param expected whether the cluster knows this server's name or peer URL, or once did
+    private static StartRole join(
+            ServerConfig config, JoinSettings settings, Sighting seen, boolean expected, ClientTls tls)
+            throws StartFailure, InterruptedException {
+        // Without a target size in the log, such a server gets a place as in earlier releases.
+        boolean grows =
+                expected && seen.responses().stream().allMatch(found -> found.version() < MemberPlan.CLUSTER_VERSION);
+        boolean mayFallBack = config.mode() == ServerMode.MEMBER_ELSE_PROXY;
+        try (Joiner joiner = Joiner.open(config, settings, grows, tls)) {
+            if (mayFallBack && !expected) {
+                // As a proxy, it serves its clients while it waits.
+                return joiner.once(seen.endpoints(config))
+                        .map(StartRole.class::cast)
+                        .orElseGet(StartRole.Proxy::new);
+            }
+            return switch (joiner.await(seen.endpoints(config))) {
+                case Joiner.Result.Joined(StartRole.Member member) -> member;
+                case Joiner.Result.NoPlace _ when mayFallBack -> new StartRole.Proxy();
+                case Joiner.Result.NoPlace(String reason) ->
+                    throw new StartFailure("cannot join: " + reason + "; to add a member, name client URLs in --join");
+            };
+        }
+    }
+
+    private static void requireBootstrappable(ServerConfig config, InitialCluster initial, Sighting seen)
+            throws StartFailure {
+        Candidate self = new Candidate(config.name(), config.peerUrls());
+        if (isDiscovered(config) && initial.members().stream().noneMatch(self::sharesUrlWith)) {
+            throw new StartFailure("cannot join: " + config.name()
+                    + " is registered with another peer URL, and no member responds " + seen.describe()
+                    + "; start the members, or name their client URLs in --join");
+        }
+        if (seen.probes().stream()
+                .anyMatch(probe -> probe instanceof PeerProbe.Unverified found
+                        && found.reason().startsWith("TLS"))) {
+            throw new StartFailure("cannot join: cannot tell whether the cluster runs " + seen.describe()
+                    + "; correct the --peer-* TLS flags");
+        }
     }
 
     private static boolean isDiscovered(ServerConfig config) {

@@ -13,6 +13,8 @@ import io.muster.keyspace.wire.MessageJson;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.JoinProtocol.Admitted;
+import io.muster.member.cluster.JoinProtocol.Applicant;
+import io.muster.member.cluster.JoinProtocol.AutoOrder;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
@@ -32,6 +34,8 @@ final class JoinClient implements AutoCloseable {
 
     private final WebClient http;
     private final Map<String, String> headers;
+    private final boolean grows;
+    private final long replaceAfterMillis;
 
     /// A request that has failed at one endpoint.
     static final class Declined extends Exception {
@@ -43,14 +47,24 @@ final class JoinClient implements AutoCloseable {
         /// Whether a member stands in the way, whatever other endpoints respond.
         final boolean conflict;
 
+        /// Whether the cluster needs no further member now.
+        final boolean noPlace;
+
+        final String reason;
+
         Declined(String endpoint, String reason, int status) {
             super(endpoint + ": " + reason.replaceAll("\\p{Cc}", " "), null, false, false);
             this.temporary = status >= 500 || status == 429;
             this.conflict = status == 409;
+            this.noPlace = status == JoinProtocol.NO_PLACE;
+            this.reason = reason.replaceAll("\\p{Cc}", " ");
         }
     }
 
-    JoinClient(JoinSettings settings, TlsRules ofClients) throws StartFailure {
+    /// @param grows whether to ask for an additional place if none is open
+    JoinClient(JoinSettings settings, boolean grows, TlsRules ofClients) throws StartFailure {
+        this.grows = grows;
+        this.replaceAfterMillis = settings.replaceAfter().toMillis();
         try {
             // The allowed names are those of clients, not of servers.
             var rules = new TlsRules(ofClients.protocols(), ofClients.crl(), List.of(), List.of());
@@ -65,11 +79,23 @@ final class JoinClient implements AutoCloseable {
     }
 
     JoinPlan plan(String endpoint, Candidate candidate) throws Declined, InterruptedException {
-        return post(endpoint, JoinProtocol.PLAN, candidate, JoinPlan.class, PLAN_TIMEOUT);
+        return grows
+                ? post(endpoint, JoinProtocol.PLAN, candidate, JoinPlan.class, PLAN_TIMEOUT)
+                : post(endpoint, JoinProtocol.AUTO_PLAN, applicant(candidate), JoinPlan.class, PLAN_TIMEOUT);
     }
 
-    Admitted commit(String endpoint, JoinOrder order) throws Declined, InterruptedException {
-        return post(endpoint, JoinProtocol.COMMIT, order, Admitted.class, COMMIT_TIMEOUT);
+    Admitted commit(String endpoint, Candidate candidate, JoinPlan plan) throws Declined, InterruptedException {
+        Record order = grows ? new JoinOrder(candidate, plan) : new AutoOrder(applicant(candidate), plan);
+        return post(
+                endpoint,
+                grows ? JoinProtocol.COMMIT : JoinProtocol.AUTO_COMMIT,
+                order,
+                Admitted.class,
+                COMMIT_TIMEOUT);
+    }
+
+    private Applicant applicant(Candidate candidate) {
+        return new Applicant(candidate, replaceAfterMillis);
     }
 
     @Override
@@ -83,6 +109,9 @@ final class JoinClient implements AutoCloseable {
                 WebRequest.of("POST", URI.create(endpoint + path), "application/json", JoinProtocol.write(message));
         try {
             WebResponse<byte[]> response = http.send(request.with(headers).within(timeout), MAX_BYTES);
+            if (response.status() == 404 && !grows) {
+                throw new Declined(endpoint, "the members run a release that fills no vacancy", JoinProtocol.NO_PLACE);
+            }
             if (response.status() != 200) {
                 throw new Declined(endpoint, reason(response), response.status());
             }

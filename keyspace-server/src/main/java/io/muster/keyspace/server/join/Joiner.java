@@ -12,7 +12,6 @@ import io.muster.member.VersionGuard;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.JoinProtocol.Admitted;
 import io.muster.member.cluster.JoinProtocol.Candidate;
-import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
 import io.muster.member.cluster.Membership;
 import io.muster.member.cluster.PeerProbe;
@@ -31,8 +30,8 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Has this server added to a running cluster. It waits for as long as the cluster is unreachable or has no quorum.
-public final class Joiner {
+/// Has this server added to a running cluster.
+public final class Joiner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(30);
@@ -41,49 +40,82 @@ public final class Joiner {
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     /// The units do not restart after this exit code. A retry would replace the live member during its next reboot.
-    private static final int CONFLICT = 75;
+    static final int CONFLICT = 75;
 
     private final ServerConfig config;
     private final Candidate self;
-    private final List<String> endpoints;
     private final JoinClient client;
     private final WebClient peers;
     private String state = "";
     private long stateSince;
     private long loggedAt;
 
-    private Joiner(ServerConfig config, List<String> endpoints, JoinClient client, WebClient peers) {
+    /// The end of a join.
+    sealed interface Result {
+        record Joined(StartRole.Member member) implements Result {}
+
+        record NoPlace(String reason) implements Result {}
+    }
+
+    private Joiner(ServerConfig config, JoinClient client, WebClient peers) {
         this.config = config;
         this.self = new Candidate(config.name(), config.peerUrls());
-        this.endpoints = endpoints;
         this.client = client;
         this.peers = peers;
     }
 
-    /// Returns once the cluster has added this server.
-    ///
-    /// @param clientUrls may include this server's own
-    public static StartRole.Member join(
-            ServerConfig config, JoinSettings settings, List<String> clientUrls, ClientTls toPeers)
+    /// Returns once the cluster at the URLs of `--join` has added this server.
+    public static StartRole.Member join(ServerConfig config, JoinSettings settings, ClientTls toPeers)
             throws StartFailure, InterruptedException {
-        List<String> endpoints = clientUrls.stream()
-                .filter(url -> !config.clientUrls().contains(url))
-                .toList();
-        if (endpoints.isEmpty()) {
-            throw refusal("--join=" + settings + " leads to no usable client URL of another member; name one");
+        try (Joiner joiner = open(config, settings, true, toPeers)) {
+            return switch (joiner.await(settings.endpoints())) {
+                case Result.Joined(StartRole.Member member) -> member;
+                case Result.NoPlace(String reason) -> throw refusal(reason);
+            };
         }
-        requireStartable(config);
-        try (JoinClient client = new JoinClient(settings, config.tls().clients().rules());
-                WebClient peers = BootstrapHttp.toPeers(toPeers)) {
-            Joiner joiner = new Joiner(config, endpoints, client, peers);
-            while (true) {
-                Optional<StartRole.Member> joined = joiner.attempt();
-                if (joined.isPresent()) {
-                    return joined.get();
-                }
-                Thread.sleep(PAUSE);
+    }
+
+    /// @param grows whether this server may raise the target size
+    static Joiner open(ServerConfig config, JoinSettings settings, boolean grows, ClientTls toPeers)
+            throws StartFailure {
+        JoinClient client =
+                new JoinClient(settings, grows, config.tls().clients().rules());
+        return new Joiner(config, client, BootstrapHttp.toPeers(toPeers));
+    }
+
+    /// Waits for as long as the cluster is unreachable, has no quorum or admits another server.
+    Result await(List<String> clientUrls) throws StartFailure, InterruptedException {
+        while (true) {
+            Optional<Result> result = attempt(clientUrls);
+            if (result.isPresent()) {
+                return result.get();
             }
+            Thread.sleep(PAUSE);
         }
+    }
+
+    /// Joins if that is possible at once.
+    Optional<StartRole.Member> once(List<String> clientUrls) throws InterruptedException {
+        try {
+            return poll(clientUrls);
+        } catch (StartFailure e) {
+            LOG.warn("{}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /// One attempt of many.
+    Optional<StartRole.Member> poll(List<String> clientUrls) throws StartFailure, InterruptedException {
+        return attempt(clientUrls).flatMap(result -> switch (result) {
+            case Result.Joined(StartRole.Member member) -> Optional.of(member);
+            case Result.NoPlace _ -> Optional.empty();
+        });
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        peers.close();
     }
 
     // Nothing may be removed for a member that then fails to start.
@@ -107,7 +139,16 @@ public final class Joiner {
         }
     }
 
-    private Optional<StartRole.Member> attempt() throws StartFailure, InterruptedException {
+    // Empty while it must wait. The client URLs may include this server's own.
+    private Optional<Result> attempt(List<String> clientUrls) throws StartFailure, InterruptedException {
+        List<String> endpoints = clientUrls.stream()
+                .filter(url -> !config.clientUrls().contains(url))
+                .toList();
+        if (endpoints.isEmpty()) {
+            throw refusal("--join=" + config.join().orElseThrow()
+                    + " leads to no usable client URL of another member; name one");
+        }
+        requireStartable(config);
         Map<String, JoinPlan> plans = new LinkedHashMap<>();
         List<JoinClient.Declined> failures = new ArrayList<>();
         for (String endpoint : endpoints) {
@@ -116,6 +157,16 @@ public final class Joiner {
             } catch (JoinClient.Declined e) {
                 failures.add(e);
             }
+        }
+        // Only the leader knows of absent members, so one plan outweighs the other responses.
+        Optional<JoinClient.Declined> full =
+                failures.stream().filter(e -> e.noPlace).findFirst();
+        if (plans.isEmpty() && full.isPresent() && failures.stream().noneMatch(e -> e.conflict)) {
+            if (!full.get().reason.equals(state)) {
+                state = full.get().reason;
+                LOG.info("not joining: {}", state);
+            }
+            return Optional.of(new Result.NoPlace(state));
         }
         Optional<JoinClient.Declined> lasting = failures.stream()
                 .filter(e -> e.conflict || (plans.isEmpty() && !e.temporary))
@@ -137,8 +188,7 @@ public final class Joiner {
         return carryOut(first.getKey(), first.getValue());
     }
 
-    private Optional<StartRole.Member> carryOut(String endpoint, JoinPlan plan)
-            throws StartFailure, InterruptedException {
+    private Optional<Result> carryOut(String endpoint, JoinPlan plan) throws StartFailure, InterruptedException {
         List<PeerProbe> probes = PeerProbe.all(peers, plan.members());
         List<PeerProbe.Responding> responding = PeerProbe.responding(probes).stream()
                 .filter(found -> found.cluster().clusterId() == plan.clusterId())
@@ -174,16 +224,16 @@ public final class Joiner {
             }
         }
         try {
-            Admitted admitted = client.commit(endpoint, new JoinOrder(self, plan));
+            Admitted admitted = client.commit(endpoint, self, plan);
             LOG.info(
                     "added to cluster {} as member {}{}",
                     Long.toHexString(plan.clusterId()),
                     Long.toHexString(admitted.id()),
                     plan.replaces() == 0 ? "" : ", replacing " + Long.toHexString(plan.replaces()));
-            return Optional.of(new StartRole.Member(
+            return Optional.of(new Result.Joined(new StartRole.Member(
                     new Membership(
                             plan.clusterId(), config.member(admitted.id()), admitted.members(), running.founders()),
-                    Optional.of(mode)));
+                    Optional.of(mode))));
         } catch (JoinClient.Declined e) {
             return waitBecause(String.valueOf(e.getMessage()));
         }
@@ -200,17 +250,17 @@ public final class Joiner {
         };
     }
 
-    private Optional<StartRole.Member> waitBecause(String reason) {
+    private Optional<Result> waitBecause(String reason) {
         var _ = hasLasted(reason);
         return Optional.empty();
     }
 
-    private Optional<StartRole.Member> refuseIfLasting(String reason) throws StartFailure {
+    private Optional<Result> refuseIfLasting(String reason) throws StartFailure {
         return refuseIfLasting(reason, StartFailure.REFUSED);
     }
 
     // The cluster may not have noticed yet that a member is gone.
-    private Optional<StartRole.Member> refuseIfLasting(String reason, int exitCode) throws StartFailure {
+    private Optional<Result> refuseIfLasting(String reason, int exitCode) throws StartFailure {
         if (hasLasted(reason)) {
             throw new StartFailure(exitCode, List.of("cannot join: " + reason));
         }

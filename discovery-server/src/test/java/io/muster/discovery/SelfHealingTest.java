@@ -1,0 +1,169 @@
+package io.muster.discovery;
+
+import static io.muster.discovery.LocalNodes.founded;
+import static io.muster.discovery.LocalNodes.refusal;
+import static io.muster.discovery.LocalNodes.standing;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.discovery.LocalNodes.Place;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.membership.MemberChange;
+import io.muster.keyspace.membership.MemberPlan;
+import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.server.KeyspaceServer;
+import io.muster.keyspace.server.StandbyServer;
+import io.muster.member.MemberView;
+import io.muster.testing.Eventually;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Machines come and go, and all have the same discovery URL.
+@Tag("integration")
+class SelfHealingTest {
+    private static final String AUTO = "--join=auto";
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    @TempDir
+    private Path directory;
+
+    private LocalService service;
+    private LocalNodes nodes;
+
+    @BeforeEach
+    void start() throws Exception {
+        service = LocalService.start("--data-dir", directory.resolve("service").toString(), "--permissive");
+        nodes = new LocalNodes(directory);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        nodes.close();
+        service.close();
+    }
+
+    @Test
+    void aProxyReplacesAnUnreachableMemberWhichThenStaysOut() throws Exception {
+        String token = service.newToken(3);
+        List<Place> places = List.of(nodes.place("a"), nodes.place("b"), nodes.place("c"));
+        List<KeyspaceServer> members = bootstrap(token, places);
+        Place patient = nodes.place("patient");
+        assertInstanceOf(StandbyServer.class, nodes.run(patient, token, AUTO).get());
+        Place spare = nodes.place("spare");
+        assertInstanceOf(
+                StandbyServer.class,
+                nodes.run(spare, token, AUTO, "--join-replace-after=10s").get());
+        assertEquals(201, put(spare, "before"));
+
+        members.getLast().close();
+        awaitVoters(members.getFirst(), "a", "b", "spare");
+
+        assertEquals(200, put(spare, "before"));
+        assertFalse(Files.exists(spare.dataDir().resolve("proxy")));
+        assertTrue(Files.exists(patient.dataDir().resolve("proxy")));
+        assertTimeoutPreemptively(
+                LIMIT, () -> founded(nodes.run(places.getLast(), token, AUTO)).awaitStop());
+        assertTrue(Files.exists(places.getLast().dataDir().resolve("member/identity")));
+        awaitVoters(members.getFirst(), "a", "b", "spare");
+    }
+
+    @Test
+    void aNewMachineReplacesItsNamesakeAtAnotherAddress() throws Exception {
+        String token = service.newToken(3);
+        List<KeyspaceServer> members = bootstrap(token, List.of(nodes.place("a"), nodes.place("b"), nodes.place("c")));
+        members.getLast().close();
+
+        Place other = nodes.place("other");
+        KeyspaceServer successor =
+                founded(nodes.run(new Place("c", other.dataDir(), other.client(), other.peer()), token, AUTO));
+
+        awaitVoters(members.getFirst(), "a", "b", "c");
+        assertTrue(members.getFirst().view().voters().contains(successor.self().id()));
+    }
+
+    @Test
+    void aRemovalLeavesAVacancyAndLeavingDoesNot() throws Exception {
+        String token = service.newToken(3);
+        List<KeyspaceServer> members = bootstrap(token, List.of(nodes.place("a"), nodes.place("b"), nodes.place("c")));
+        MemberView first = members.getFirst().view();
+
+        assertDone(first.leave(members.getLast().self().id()));
+        assertTrue(refusal(nodes.run(nodes.place("refused"), token, AUTO, "--discovery-fallback=exit"))
+                .contains("target size of 2 members"));
+        // It must also wait for a place after a restart.
+        Place spare = nodes.place("spare");
+        nodes.run(spare, token, AUTO).get().close();
+        assertInstanceOf(StandbyServer.class, nodes.run(spare, token, AUTO).get());
+
+        assertDone(first.change(new MemberChange.Remove(members.get(1).self().id())));
+        awaitVoters(members.getFirst(), "a", "spare");
+        assertEquals(2, first.targetSize());
+    }
+
+    @Test
+    void aNamedJoinConvertsAProxyAndRaisesTheTargetSize() throws Exception {
+        String token = service.newToken(1);
+        Place first = nodes.place("a");
+        KeyspaceServer member = bootstrap(token, List.of(first)).getFirst();
+        Place late = nodes.place("late");
+        standing(nodes.run(late, token)).close();
+
+        founded(nodes.run(late, token, "--join=" + first.clientUrl()));
+
+        awaitVoters(member, "a", "late");
+        assertEquals(2, member.view().targetSize());
+    }
+
+    private List<KeyspaceServer> bootstrap(String token, List<Place> places) throws Exception {
+        List<KeyspaceServer> members = new ArrayList<>();
+        for (var node :
+                places.stream().map(place -> nodes.run(place, token, AUTO)).toList()) {
+            members.add(founded(node));
+        }
+        awaitVoters(members.getFirst(), places.stream().map(Place::name).toArray(String[]::new));
+        Eventually.await("the cluster version", () -> members.stream()
+                .allMatch(member -> member.view().cluster().version() >= MemberPlan.CLUSTER_VERSION));
+        return members;
+    }
+
+    private static void awaitVoters(KeyspaceServer via, String... names) {
+        MemberView view = via.view();
+        Eventually.await(
+                "the voters",
+                LIMIT,
+                () -> view.members().stream()
+                        .map(member -> view.voters().contains(member.id()) ? member.name() : "no voter")
+                        .sorted()
+                        .toList(),
+                List.of(names)::equals);
+    }
+
+    private static void assertDone(CompletableFuture<CommandOutcome> change) {
+        assertEquals(
+                MemberVerdict.DONE,
+                assertInstanceOf(MembershipOutcome.class, change.join()).verdict());
+    }
+
+    private int put(Place via, String key) throws Exception {
+        return service.send(HttpRequest.newBuilder(URI.create(via.clientUrl() + "/v2/keys/" + key + "?value=1"))
+                        .PUT(BodyPublishers.noBody())
+                        .build())
+                .statusCode();
+    }
+}
