@@ -52,6 +52,8 @@ record Move(long millis, Kind kind, List<Integer> numbers) {
         HEAL("the network is whole"),
         ADD("member %d is asked to add another"),
         REMOVE("member %d is asked to remove member %d"),
+        SPARE("a spare machine boots, to replace a member that is unreachable for %d ms, and starts after %d ms"),
+        DESTROY("the machine of member %d is lost"),
         LAG("each task for v3 takes up to %d ms"),
         LATENCY("each message takes up to %d ms"),
         FORCE("each force takes up to %d ms");

@@ -171,7 +171,11 @@ record PlantedBug(String name, String text, List<Mutation> mutations) {
                     Mutation.returns("consensus.EngineStore", "persistAndFlushTerm", 0)));
 
     static final List<PlantedBug> ALL = Stream.of(
-                    CORE, PlantedV3Bugs.all(), PlantedSlowDiskBugs.all(), PlantedRepairBugs.all())
+                    CORE,
+                    PlantedV3Bugs.all(),
+                    PlantedSlowDiskBugs.all(),
+                    PlantedRepairBugs.all(),
+                    PlantedHealingBugs.all())
             .flatMap(List::stream)
             .toList();
 

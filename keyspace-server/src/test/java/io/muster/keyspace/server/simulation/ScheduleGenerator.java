@@ -13,6 +13,8 @@ final class ScheduleGenerator {
     private static final int FAULTS_MAX = 12;
     // One of so many schedules has narrow links as its only fault.
     private static final int NARROW_SEEDS = 23;
+    // One of so many schedules has machines that come and go.
+    private static final int HEALING_SEEDS = 7;
     private static final int KEYS = 6;
     private static final int[] SIZES = {3, 4, 5, 3, 4, 5, 3, 5, 2, 1};
 
@@ -54,10 +56,27 @@ final class ScheduleGenerator {
         ScheduleGenerator generator = new ScheduleGenerator(seed, founders);
         if (Math.floorMod(seed, NARROW_SEEDS) == 0) {
             generator.moves.addAll(NarrowLinks.moves(generator.random, founders));
+        } else if (Math.floorMod(seed, HEALING_SEEDS) == 0 && founders >= 3) {
+            generator.heal();
         } else {
             generator.fill();
         }
         return new Schedule(seed, founders, generator.moves);
+    }
+
+    private void heal() {
+        int millis = 10_000 + random.nextInt(MILLIS_MAX);
+        for (int i = 50 + random.nextInt(150); i > 0; i--) {
+            moves.add(operation(500 + random.nextInt(millis + 10_000)));
+        }
+        if (random.nextBoolean()) {
+            moves.add(Move.of(0, Kind.LATENCY, (int) logUniform(1, 100)));
+            moves.add(Move.of(0, Kind.FORCE, (int) logUniform(1, 50)));
+        }
+        if (random.nextInt(4) == 0) {
+            useV3(millis);
+        }
+        moves.addAll(SpareMachines.moves(random, members, millis));
     }
 
     private void fill() {

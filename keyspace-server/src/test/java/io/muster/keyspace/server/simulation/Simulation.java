@@ -22,6 +22,7 @@ final class Simulation {
     private final World world;
     private final Operator operator;
     private final NarrowLinks links;
+    private final SpareMachines spares;
     private int writes;
     private @Nullable Move diskTrial;
 
@@ -30,6 +31,7 @@ final class Simulation {
         this.world = new World(schedule.seed(), schedule.members(), story);
         this.operator = new Operator(world);
         this.links = new NarrowLinks(world, schedule);
+        this.spares = new SpareMachines(world);
     }
 
     /// The result of a run.
@@ -73,6 +75,7 @@ final class Simulation {
             perform(move);
             world.check();
         }
+        spares.awaitHealing();
         new Recovery(world, operator).run();
         if (diskTrial != null) {
             new DiskTrial(world, diskTrial).run();
@@ -107,12 +110,23 @@ final class Simulation {
                 }
             }
             case TRY_SLOW_WAL, TRY_STALLED_V3, TRY_SLOW_ELECTION -> diskTrial = move;
+            case SPARE -> {
+                tell(move);
+                spares.boot(move.number(0), move.number(1));
+            }
+            case DESTROY -> {
+                SimulatedMember member = world.member(move.number(0));
+                if (member != null && spares.destroy(member)) {
+                    tell(move);
+                }
+            }
             case BLACKOUT -> {
                 tell(move);
                 world.members().forEach(SimulatedMember::losePower);
             }
             case CUT -> {
                 tell(move);
+                spares.networkIsCut(true);
                 world.network().cut(move.number(0), move.number(1));
             }
             case DELAY -> {
@@ -142,6 +156,7 @@ final class Simulation {
             }
             case HEAL -> {
                 tell(move);
+                spares.networkIsCut(false);
                 world.network().heal();
             }
         }
@@ -180,7 +195,7 @@ final class Simulation {
                 member.supportUpTo(move.number(1));
             }
             case START -> {
-                if (!member.isUp() && !member.hasLeft()) {
+                if (!member.isUp() && !member.hasLeft() && !spares.isLost(member.id())) {
                     tell(move);
                     member.start();
                 }

@@ -1,0 +1,26 @@
+package io.muster.keyspace.server.simulation;
+
+import static io.muster.keyspace.server.simulation.PlantedBug.bug;
+
+import java.util.List;
+
+/// The planted bugs in the replacement of members.
+final class PlantedHealingBugs {
+    private PlantedHealingBugs() {}
+
+    static List<PlantedBug> all() {
+        return List.of(
+                bug(
+                        "early-vote",
+                        "A successor gets its vote while its predecessor is still a voter.",
+                        Mutation.returns("member.Succession", "holdsBack", 0)),
+                bug(
+                        "early-removal",
+                        "A member is removed before its successor has caught up.",
+                        Mutation.returns("member.Succession", "isReady", 1)),
+                bug(
+                        "imagined-absence",
+                        "The leader takes members that respond for absent.",
+                        Mutation.returns("member.Absences", "isUnreachable", 1)));
+    }
+}
