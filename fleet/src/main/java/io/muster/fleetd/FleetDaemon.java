@@ -1,5 +1,6 @@
 package io.muster.fleetd;
 
+import io.muster.common.net.Deadline;
 import io.muster.common.os.Reason;
 import io.muster.common.os.Signals;
 import io.muster.common.os.StandardOutput;
@@ -21,6 +22,7 @@ public final class FleetDaemon {
     private static final Path FILE = Path.of("/etc/fleet/fleet.conf");
     private static final Path MACHINE_ID = Path.of("/etc/machine-id");
     private static final Duration LOOK = Duration.ofMinutes(1);
+    private static final Duration REPORT = Duration.ofSeconds(1);
 
     private FleetDaemon() {}
 
@@ -42,9 +44,15 @@ public final class FleetDaemon {
             System.exit(1);
             return;
         }
+        Optional<ConditionFile> file = ConditionFile.of(System.getenv());
+        Deadline nextLook = Deadline.in(LOOK);
         while (true) {
-            Thread.sleep(LOOK);
-            node.look();
+            file.ifPresent(present -> present.update(node.condition()));
+            Thread.sleep(REPORT);
+            if (nextLook.hasPassed()) {
+                nextLook = Deadline.in(LOOK);
+                node.look();
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.muster.fleetd;
 
 import io.muster.common.net.Deadline;
 import io.muster.common.os.Reason;
+import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import io.muster.fleet.plan.Machine;
@@ -78,6 +79,10 @@ final class RunningNode {
     /// Whether the keyspace answers.
     synchronized boolean isConnected() {
         return turn.node.isConnected();
+    }
+
+    synchronized ServiceCondition condition() {
+        return turn.node.condition();
     }
 
     /// Reads the options again and applies them. Wrong ones change nothing.

@@ -4,6 +4,7 @@ import io.muster.embedded.FaultProxy;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.FleetKeys;
 import io.muster.fleet.store.Machines;
+import io.muster.fleet.store.Registration;
 import io.muster.fleet.store.Registry;
 import io.muster.fleetd.Clients;
 import io.muster.fleetd.api.Access;
@@ -90,7 +91,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     void add(Machine machine) {
-        machines.announce(machine, false, TTL);
+        machines.announce(new Registration(machine, false, ""), TTL);
     }
 
     String url() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
+import io.muster.fleet.store.Registration;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleetd.api.Access;
@@ -15,6 +16,7 @@ import io.muster.fleetd.api.FleetApi;
 import io.muster.fleetd.store.Answer;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.fleetd.store.Question;
+import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -81,7 +83,9 @@ class ApiTest {
     @BeforeEach
     void empty() {
         registry.units().forEach(unit -> registry.destroy(unit.name()));
-        machines.list().forEach(machine -> machines.leave(machine.id()));
+        machines.list()
+                .forEach(machine -> client.submit(
+                        new Command.Delete(machines.directory(machine.id()).child("object"), false, false)));
         asked.clear();
     }
 
@@ -193,7 +197,7 @@ class ApiTest {
 
     @Test
     void machinesTakeMetadataFromPeople() throws Exception {
-        machines.announce(new Machine("m1", "10.0.0.1", Map.of()), false, TTL);
+        machines.announce(new Registration(new Machine("m1", "10.0.0.1", Map.of()), false, ""), TTL);
         String patch = "[{\"op\":\"add\",\"path\":\"/m1/metadata/%s\",\"value\":%s}]";
         expect(204, "", "PATCH", "/machines", patch.formatted("a", "{\"value\":\"1\"}"));
         expect(204, "", "PATCH", "/machines", patch.formatted("b", "{\"value\":\"2\"}"));
@@ -214,7 +218,7 @@ class ApiTest {
 
     @Test
     void aClosedMachineIsToldOnlyToWhoAsks() throws Exception {
-        machines.announce(new Machine("m1", "10.0.0.1", Map.of()), false, TTL);
+        machines.announce(new Registration(new Machine("m1", "10.0.0.1", Map.of()), false, ""), TTL);
         expect(204, "", "PUT", "/closed/m1", "");
         assertFalse(Probe.get(url("/fleet/v1/machines")).body().contains("closed"));
         String told = Probe.get(url("/fleet/v1/machines?closed=true")).body();
@@ -228,8 +232,8 @@ class ApiTest {
 
     @Test
     void aUnitMovesToAnOpenMachine() throws Exception {
-        machines.announce(new Machine("m1", "10.0.0.1", Map.of()), false, TTL);
-        machines.announce(new Machine("m2", "10.0.0.2", Map.of()), false, TTL);
+        machines.announce(new Registration(new Machine("m1", "10.0.0.1", Map.of()), false, ""), TTL);
+        machines.announce(new Registration(new Machine("m2", "10.0.0.2", Map.of()), false, ""), TTL);
         expect(201, "", "PUT", "/units/a.service", BODY);
         assertTrue(registry.place("a.service", "m1"));
         String move = "{\"unit\":\"a.service\",\"from\":\"m1\",\"to\":\"m2\"}";
@@ -267,8 +271,8 @@ class ApiTest {
         refuse(409, "unit a.service is on no machine, or on all that fit", "GET", "/units/a.service/status", "");
         registry.place("a.service", "m1");
         refuse(409, "machine m1 of unit a.service is gone", "GET", "/units/a.service/status", "");
-        machines.announce(new Machine("m1", "10.0.0.1", Map.of()), false, TTL);
-        machines.announce(new Machine("m2", "10.0.0.2", Map.of()), false, TTL);
+        machines.announce(new Registration(new Machine("m1", "10.0.0.1", Map.of()), false, ""), TTL);
+        machines.announce(new Registration(new Machine("m2", "10.0.0.2", Map.of()), false, ""), TTL);
         expect(200, "{\"exitStatus\":3}", "GET", "/units/a.service/status?alt=json", "");
         expect(200, "{\"exitStatus\":3}", "GET", "/units/a.service/journal", "");
         expect(200, "{\"exitStatus\":3}", "GET", "/units/a.service/journal?lines=5&output=cat&after=s%3D1%3Bi%3D2", "");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
+import io.muster.fleet.store.Registration;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
@@ -117,7 +118,7 @@ class RegistryTest {
         registry.put("a.service", FILE, TargetState.LAUNCHED);
         assertTrue(registry.place("a.service", MACHINE));
         assertFalse(registry.move("a.service", MACHINE, OTHER), "it is not up");
-        machines.announce(new Machine(OTHER, "10.0.0.2", Map.of()), false, TTL);
+        machines.announce(new Registration(new Machine(OTHER, "10.0.0.2", Map.of()), false, ""), TTL);
         machines.close(OTHER);
         assertFalse(registry.move("a.service", MACHINE, OTHER));
         assertTrue(registry.unit("a.service").orElseThrow().isOn(MACHINE));
@@ -203,7 +204,8 @@ class RegistryTest {
     @Test
     void metadataOfTheApiCoversThatOfTheMachine() {
         var machines = new Machines(client, Key.of("/machines"));
-        machines.announce(new Machine(MACHINE, "10.0.0.1", Map.of("disk", "ssd", "zone", "a")), false, TTL);
+        machines.announce(
+                new Registration(new Machine(MACHINE, "10.0.0.1", Map.of("disk", "ssd", "zone", "a")), false, ""), TTL);
         machines.setMetadata(MACHINE, "disk", "");
         machines.setMetadata(MACHINE, "zone", "b");
         machines.setMetadata(OTHER, "zone", "b");

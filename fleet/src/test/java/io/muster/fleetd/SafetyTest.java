@@ -13,6 +13,7 @@ import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
 import io.muster.fleetd.machine.FleetNode;
 import io.muster.fleetd.store.KeyspaceClient;
+import io.muster.keyspace.Command;
 import io.muster.keyspace.Key;
 import io.muster.testing.Eventually;
 import java.io.IOException;
@@ -175,7 +176,7 @@ class SafetyTest {
         awaitStatus("probe.service", UnitStatus::isActive);
         assertEquals(List.of("start probe.service"), second.calls());
         firstNode.halt();
-        machines.leave("m1");
+        client.submit(new Command.Delete(machines.directory("m1").child("object"), false, false));
         awaitRunning("side.service", second);
     }
 

@@ -7,6 +7,7 @@ import io.muster.bench.Image;
 import io.muster.bench.StaticCluster;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.Machines;
+import io.muster.fleet.store.Registration;
 import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
@@ -130,7 +131,8 @@ class FleetSshIT {
         try (KeyspaceClient client = new KeyspaceClient(
                 List.of(URI.create(keyspace)), LIMIT, Optional.empty(), HttpClient.newHttpClient())) {
             Key root = Key.of("/_coreos.com/fleet");
-            new Machines(client, root).announce(new Machine(MACHINE, "127.0.0.1", Map.of()), false, TTL);
+            new Machines(client, root)
+                    .announce(new Registration(new Machine(MACHINE, "127.0.0.1", Map.of()), false, ""), TTL);
             Registry registry = new Registry(client, root);
             UnitFile file = UnitFile.parse("[Service]\nExecStart=/bin/sleep 9\n");
             registry.put("a.service", file, TargetState.LAUNCHED);

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 /// All methods throw [KeyspaceUnavailable] when no member answers.
 public final class Machines {
     private static final String MACHINES = "machines";
+    private static final String DUPLICATES = "duplicates";
     private static final String OBJECT = "object";
     private static final String METADATA = "metadata";
     // fleet 1.0.0 passes over names that it does not know here
@@ -65,9 +66,44 @@ public final class Machines {
         return metadata;
     }
 
-    /// Announces a machine, or says that it is still up. A daemon that starts again takes over its own key.
-    public void announce(Machine machine, boolean engineDisabled, Duration ttl) {
-        keys.keep(keys.under(MACHINES, machine.id(), OBJECT), StoredJson.machine(machine, engineDisabled), ttl);
+    /// Registers a machine unless its ID is registered. Returns whether it was not.
+    public boolean announce(Registration registration, Duration ttl) {
+        return keys.create(object(registration), StoredJson.machine(registration), ttl);
+    }
+
+    /// Extends the TTL of a registration. Returns false if it has expired or was overwritten.
+    public boolean renew(Registration registration, Duration ttl) {
+        return keys.extend(object(registration), StoredJson.machine(registration), ttl);
+    }
+
+    /// Replaces a registration. Returns false if it has changed since it was read.
+    public boolean replace(Registration.Stored old, Registration registration, Duration ttl) {
+        return keys.replace(object(registration), old.value(), StoredJson.machine(registration), ttl);
+    }
+
+    public Optional<Registration.Stored> registration(String id) {
+        return keys.client().read(keys.under(MACHINES, id, OBJECT)).map(node -> {
+            String value = FleetKeys.value(node).orElse("");
+            return new Registration.Stored(
+                    value,
+                    StoredJson.machine(value).map(Machine::ip).orElse(""),
+                    StoredJson.instance(value),
+                    node.modifiedIndex(),
+                    node.expiration() != null);
+        });
+    }
+
+    private Key object(Registration registration) {
+        return keys.under(MACHINES, registration.machine().id(), OBJECT);
+    }
+
+    /// Tells `etcdctl doctor` that the machines at these addresses have one ID.
+    public void reportDuplicate(String id, String addresses, Duration ttl) {
+        keys.keep(keys.under(DUPLICATES, id), addresses, ttl);
+    }
+
+    public void endDuplicate(String id) {
+        keys.remove(keys.under(DUPLICATES, id));
     }
 
     /// The directory with a machine's announcement and metadata.
@@ -83,9 +119,9 @@ public final class Machines {
         }
     }
 
-    public void leave(String id) {
-        keys.remove(keys.under(MACHINES, id, OBJECT));
-        keys.remove(keys.under(MACHINES, id, CLOSED), LEAVING);
+    public void leave(Registration registration) {
+        keys.remove(object(registration), StoredJson.machine(registration));
+        keys.remove(keys.under(MACHINES, registration.machine().id(), CLOSED), LEAVING);
     }
 
     /// Sets metadata that outlives the machine; empty text hides the machine's own.

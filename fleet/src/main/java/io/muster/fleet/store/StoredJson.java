@@ -54,7 +54,8 @@ public final class StoredJson {
         }
     }
 
-    static String machine(Machine machine, boolean engineDisabled) {
+    static String machine(Registration registration) {
+        Machine machine = registration.machine();
         JsonWriter json = new JsonWriter()
                 .open()
                 .member("ID", machine.id())
@@ -66,12 +67,23 @@ public final class StoredJson {
                 .member("Capabilities")
                 .open()
                 .member("DISABLE_ENGINE")
-                .raw(String.valueOf(engineDisabled))
+                .raw(String.valueOf(registration.engineDisabled()))
                 .member("GRPC")
                 .raw("false")
                 .close()
                 .member("Version", VERSION)
+                // older readers ignore unknown members
+                .member("Instance", registration.instance())
                 .close());
+    }
+
+    /// The instance in a value of `machines/…/object`; empty text when it has none.
+    static String instance(String value) {
+        try {
+            return JsonValue.parse(value).text("Instance");
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
     }
 
     /// The machine in a value of `machines/…/object`; empty when it is unreadable.

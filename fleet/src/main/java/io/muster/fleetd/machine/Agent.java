@@ -116,6 +116,23 @@ final class Agent {
         return failures.isEmpty() && later.isEmpty() ? Progress.SETTLED : Progress.BLOCKED;
     }
 
+    /// Stops and removes all units without telling the cluster, because another machine reports under this ID.
+    void abandonUnits() throws IOException {
+        reporter.forget();
+        problems.clear();
+        local.read();
+        Set<String> units = new TreeSet<>(local.files().keySet());
+        if (units.isEmpty()) {
+            return;
+        }
+        units.removeAll(stop(List.copyOf(units)));
+        for (String unit : units) {
+            steps.attempt(unit, "remove, as the machine ID is a duplicate", () -> local.remove(unit));
+        }
+        steps.attempt("systemd", "reload", local::reload);
+        steps.finish();
+    }
+
     /// Returns the units that wait for a stop, with the reasons.
     private Map<String, String> perform(List<AgentTask> tasks, List<ScheduledUnit> units) throws IOException {
         Set<String> stopping = stop(tasks.stream()

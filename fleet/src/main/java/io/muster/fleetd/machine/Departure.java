@@ -5,6 +5,7 @@ import io.muster.fleet.store.KeyspaceUnavailable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
@@ -33,8 +34,9 @@ final class Departure {
 
     /// Returns when all units are down.
     ///
-    /// @param handOver takes the units that are down while others are still stopping
-    void run(Consumer<Set<String>> handOver) throws IOException {
+    /// @param handOver takes the units that are down while others are still stopping; empty to tell the cluster
+    // nothing
+    void run(Optional<Consumer<Set<String>>> handOver) throws IOException {
         Set<String> remaining = new TreeSet<>(local.files().keySet());
         for (String unit : remaining) {
             steps.attempt(unit, "stop", () -> local.stop(unit));
@@ -53,8 +55,8 @@ final class Departure {
             for (String unit : down) {
                 steps.attempt(unit, "remove", () -> local.remove(unit));
             }
-            if (!remaining.isEmpty()) {
-                publish(down, handOver);
+            if (!remaining.isEmpty() && handOver.isPresent()) {
+                publish(down, handOver.get());
             }
         }
         remaining.retainAll(local.exclusive());

@@ -41,7 +41,7 @@ final class Fence {
             // a daemon that started without the keyspace has not read them yet
             local.read();
             fencing = true;
-            LOG.warn("the keyspace is unreachable: stopping units before other machines take them over");
+            LOG.warn("this machine cannot renew its registration: stopping units before other machines take them over");
         }
         // includes units that are already stopping, or that a timer or a dependency started
         Set<String> up = systemd.up(local.exclusive()).keySet();

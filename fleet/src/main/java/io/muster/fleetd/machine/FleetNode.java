@@ -1,9 +1,11 @@
 package io.muster.fleetd.machine;
 
 import io.muster.common.net.Deadline;
+import io.muster.common.os.ServiceCondition;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
+import io.muster.fleet.store.Registration;
 import io.muster.fleet.store.Registry;
 import io.muster.fleetd.api.FleetApi;
 import io.muster.fleetd.store.Inquiries;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,6 +41,7 @@ public final class FleetNode {
     private final Registry registry;
     private final KnownUnits known;
     private final Machines machines;
+    private final IdClaim claim;
     private final Presence presence;
     private final Engine engine;
     private final Agent agent;
@@ -86,12 +90,13 @@ public final class FleetNode {
         this.client = client;
         this.known = new KnownUnits(client, settings.root, registry.files(), !settings.disableWatches);
         this.machines = new Machines(client, settings.root);
-        this.presence = new Presence(
+        Instance instance = Instance.in(settings.unitsDirectory);
+        this.claim = new IdClaim(
                 machines,
-                settings.machine,
-                settings.disableEngine,
-                settings.ttl,
-                settings.unitsDirectory.resolve(Presence.STAMP));
+                new Registration(settings.machine, settings.disableEngine, instance.id()),
+                instance.followsDaemon(),
+                settings.ttl);
+        this.presence = new Presence(machines, claim, settings.ttl, settings.unitsDirectory.resolve(Presence.STAMP));
         this.local = new LocalUnits(settings.unitsDirectory, systemd);
         this.reporter = new Reporter(id, registry, local, systemd, settings.ttl);
         var handover = new Handover(id, registry, machines, local, reporter, presence);
@@ -119,13 +124,13 @@ public final class FleetNode {
         lifelines.add(new Loop("presence", presence.pause(), this::renew));
         this.agentLoop = new Loop("agent", REPORT, this::runAgent);
         loops.add(agentLoop);
-        lifelines.add(new Loop("reporter", REPORT, () -> {
+        lifelines.add(new Loop("reporter", REPORT, whileRegistered(() -> {
             reporter.renew();
             return REPORT;
-        }));
+        })));
         lifelines.add(
                 new Loop("fence", Fence.INTERVAL, new Fence(fence, presence, local, systemd, this::wakeAgent)::round));
-        Loop engineLoop = new Loop("engine", settings.engineInterval, engine::round);
+        Loop engineLoop = new Loop("engine", settings.engineInterval, whileRegistered(engine::round));
         if (!settings.disableEngine) {
             loops.add(engineLoop);
         }
@@ -135,7 +140,7 @@ public final class FleetNode {
                 client.follow(machines.directory(id), this::wakeAgent);
                 return Duration.ZERO;
             }));
-            loops.add(new Loop("respondent", REPORT, respondent::receive));
+            loops.add(new Loop("respondent", REPORT, whileRegistered(respondent::receive)));
         }
     }
 
@@ -152,6 +157,19 @@ public final class FleetNode {
     /// Whether the keyspace answers.
     public boolean isConnected() {
         return presence.isConnected();
+    }
+
+    /// Whether this machine takes part in the cluster, and why not.
+    public ServiceCondition condition() {
+        return isConnected() || claim.isDuplicate()
+                ? claim.condition()
+                : new ServiceCondition(
+                        ServiceCondition.Level.WAITING, "fleetd cannot use the keyspace; see journalctl -u fleet");
+    }
+
+    // Leases, reports and answers are keyed by the machine ID, so only the daemon that holds it may write them.
+    private Loop.Round whileRegistered(Loop.Round round) {
+        return () -> claim.isHeld() ? round.run() : REPORT;
     }
 
     private Duration watch(Loop engineLoop) {
@@ -184,16 +202,22 @@ public final class FleetNode {
             engine.settle();
             throw e;
         }
-        if (away) {
+        if (!claim.isHeld()) {
+            away = true;
+        } else if (away) {
             // others may have this machine's units by now
             away = false;
-            wakeAgent();
+            changed.set(true);
+            loops.forEach(Loop::wake);
         }
         return pause;
     }
 
     private Duration runAgent() throws IOException {
-        if (fence.getAsBoolean()) {
+        if (claim.isDuplicate()) {
+            agent.abandonUnits();
+        }
+        if (!claim.isHeld() || fence.getAsBoolean()) {
             return REPORT;
         }
         if (changed.getAndSet(false) || nextReconcile.hasPassed() || known.hasNewGlobal()) {
@@ -221,7 +245,7 @@ public final class FleetNode {
         try {
             local.read();
             Set<String> units = local.files().keySet();
-            departure.run(this::handOver);
+            departure.run(claim.isHeld() ? Optional.of(this::handOver) : Optional.empty());
             halt();
             signOff(units);
         } catch (IOException e) {
@@ -247,7 +271,10 @@ public final class FleetNode {
 
     private void signOff(Set<String> units) {
         try {
-            presence.leave();
+            claim.release();
+            if (!claim.isHeld()) {
+                return;
+            }
             engine.resign();
             // Only now, or the engine would place them here again. One after the other, these requests
             // would take longer than the units need to stop.

@@ -53,7 +53,7 @@ final class LocalUnits {
     }
 
     private void read(Path file, String name) throws IOException {
-        if (name.equals(Presence.STAMP)) {
+        if (name.equals(Presence.STAMP) || name.equals(Instance.FILE)) {
             return;
         }
         if (name.endsWith(STARTED)) {

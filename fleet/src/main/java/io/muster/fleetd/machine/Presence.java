@@ -2,7 +2,6 @@ package io.muster.fleetd.machine;
 
 import io.muster.common.net.Deadline;
 import io.muster.common.os.Reason;
-import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
 import io.muster.fleet.store.Machines;
 import java.io.IOException;
@@ -22,8 +21,7 @@ final class Presence {
     private static final int TRIES = 4;
 
     private final Machines machines;
-    private final Machine machine;
-    private final boolean engineDisabled;
+    private final IdClaim claim;
     private final Duration ttl;
     private final Path stamp;
     private volatile boolean leaving;
@@ -33,11 +31,10 @@ final class Presence {
     private long renewed = System.nanoTime();
 
     /// @param stamp where to record renewals, for a daemon that restarts during an outage
-    Presence(Machines machines, Machine machine, boolean engineDisabled, Duration ttl, Path stamp) {
+    Presence(Machines machines, IdClaim claim, Duration ttl, Path stamp) {
         this.stamp = stamp;
         this.machines = machines;
-        this.machine = machine;
-        this.engineDisabled = engineDisabled;
+        this.claim = claim;
         this.ttl = ttl;
     }
 
@@ -50,7 +47,11 @@ final class Presence {
         // the key's life may begin as soon as it is asked for
         long asked = System.nanoTime();
         try {
-            machines.announce(machine, engineDisabled, ttl);
+            claim.renew();
+            if (!claim.isHeld()) {
+                count(0);
+                return pause();
+            }
             if (isFading()) {
                 recovered = Deadline.in(ttl.dividedBy(2));
             }
@@ -59,7 +60,7 @@ final class Presence {
             announced = true;
             writeStamp(stamp, asked);
             if (leaving) {
-                machines.announceLeaving(machine.id(), ttl);
+                machines.announceLeaving(claim.id(), ttl);
             }
             return ttl.dividedBy(2);
         } catch (KeyspaceUnavailable e) {
@@ -122,13 +123,9 @@ final class Presence {
     /// Closes the machine to new units until it has left.
     void beginLeaving() {
         if (!leaving) {
-            machines.announceLeaving(machine.id(), ttl);
+            machines.announceLeaving(claim.id(), ttl);
             leaving = true;
         }
-    }
-
-    void leave() {
-        machines.leave(machine.id());
     }
 
     /// The pause after which a failed renewal is tried again, so that all tries fit into the key's life.

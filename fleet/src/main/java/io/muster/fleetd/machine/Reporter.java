@@ -150,6 +150,11 @@ final class Reporter {
         return Deadline.in(Duration.ofNanos(ThreadLocalRandom.current().nextLong(most * 3 / 4, most)));
     }
 
+    /// Drops all reports, and leaves their keys alone.
+    synchronized void forget() {
+        reports.clear();
+    }
+
     /// Takes back what was told of a unit.
     synchronized void end(String unit) {
         Report last = reports.get(unit);
