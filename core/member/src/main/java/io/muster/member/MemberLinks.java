@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.consensus.Outbox;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.member.peer.Caller;
 import io.muster.member.peer.FrameReceiver;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
@@ -78,6 +79,12 @@ final class MemberLinks implements Outbox {
     boolean hasCalledAll() {
         PeerLinks open = links;
         return open != null && open.hasCalledAll();
+    }
+
+    /// See [PeerLinks#caller].
+    Caller caller(long member) {
+        PeerLinks open = links;
+        return open == null ? Caller.UNKNOWN : open.caller(member);
     }
 
     /// See [PeerLinks#removedCallers].

@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
+import io.muster.member.peer.Caller;
 import io.muster.member.peer.MemberFigures;
 import java.time.Duration;
 import java.util.List;
@@ -73,6 +74,11 @@ public interface MemberStatus {
 
     /// How appends between this member and the others went so far.
     AppendStats appends();
+
+    /// What the links that another member opens to this one show.
+    default Caller caller(long other) {
+        return Caller.UNKNOWN;
+    }
 
     /// Whether another member only waits for its repair. It then counts as disconnected, but reports its figures.
     default boolean awaitsRepair(long member) {

@@ -29,6 +29,7 @@ final class ClusterChecks {
     static List<Problem> of(Examination cluster) {
         ClusterChecks checks = new ClusterChecks(cluster);
         checks.voters();
+        checks.size();
         checks.removedMembers();
         checks.store();
         checks.versions();
@@ -54,15 +55,41 @@ final class ClusterChecks {
                             ? remedyWithAQuorumReachable(voters)
                             : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");
         }
+    }
+
+    private void size() {
+        Examination.Replacement replacement = cluster.replacement();
+        if (replacement != null) {
+            warning(
+                    "replacement",
+                    label(replacement.newcomer()) + " is replacing " + label(replacement.predecessor()),
+                    "wait until it has caught up; the old member is then removed. If it does not, check its log");
+            return;
+        }
         // A member that is joining gets its vote without further commands.
-        boolean settled =
-                cluster.members().stream().allMatch(each -> each.info().learner() || voters.contains(each));
-        if (settled && voters.size() % 2 == 0) {
+        if (!cluster.members().stream()
+                .allMatch(each -> each.info().learner()
+                        || cluster.voters().contains(each.info().id()))) {
+            return;
+        }
+        int voters = cluster.voters().size();
+        if (voters < cluster.targetSize()) {
+            warning(
+                    "target-size",
+                    "the cluster has " + voters + " of the " + cluster.targetSize()
+                            + " voters that it is meant to have",
+                    "boot a new machine with join: auto, or run node-agent join on a proxy. To keep this size, run node-agent leave --member ID with the ID of a removed member");
+        }
+        if (voters % 2 == 0) {
             warning(
                     "member-count",
-                    voters.size() + " voters tolerate no more failures than " + (voters.size() - 1),
-                    "add a member with etcd --join CLIENT-URLS, or remove one with etcdctl member remove ID");
+                    voters + " voters tolerate no more failures than " + (voters - 1),
+                    "add a member with etcd --join CLIENT-URLS, or remove one with node-agent leave or etcdctl member remove ID");
         }
+    }
+
+    private String label(long id) {
+        return cluster.label(cluster.member(id).orElseThrow());
     }
 
     // Slow disks on a quorum cause no election, because no other leader would be faster.

@@ -1,9 +1,11 @@
 package io.muster.member.doctor;
 
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.MemberStores;
 import io.muster.member.health.Divergence;
+import io.muster.member.peer.Caller;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.util.Comparator;
@@ -12,14 +14,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as one member has just observed it.
 ///
 /// @param index the Raft index that the observer had applied before it asked the others
-public record Examination(boolean quorum, long index, Divergence divergence, Set<Long> voters, List<Observed> members) {
+/// @param targetSize the number of voters that the cluster is meant to have
+/// @param replacement the replacement that is in progress; null if there is none
+/// @param machineIds the findings about fleet's machine IDs
+public record Examination(
+        boolean quorum,
+        long index,
+        Divergence divergence,
+        Set<Long> voters,
+        List<Observed> members,
+        int targetSize,
+        @Nullable Replacement replacement,
+        List<Problem> machineIds) {
     private static final long QUORUM_WAIT_SECONDS = 3;
+
+    /// The IDs of a new member, and of the one that is removed once it has caught up.
+    public record Replacement(long newcomer, long predecessor) {}
 
     /// One member.
     ///
@@ -30,6 +47,7 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
     public record Observed(
             MemberInfo info,
             boolean connected,
+            Caller caller,
             @Nullable MemberFigures figures,
             long askedMillis,
             long answeredMillis) {
@@ -40,6 +58,19 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
         String label() {
             return "member " + (info.name().isEmpty() ? info.hexId() : info.name());
         }
+    }
+
+    /// A member's label, with its ID if another member has the same name, as during a replacement.
+    String label(Observed member) {
+        boolean shared = members.stream()
+                        .filter(each -> each.label().equals(member.label()))
+                        .count()
+                > 1;
+        return shared ? member.label() + " (" + member.info().hexId() + ")" : member.label();
+    }
+
+    Optional<Observed> member(long id) {
+        return members.stream().filter(each -> each.info().id() == id).findFirst();
     }
 
     /// Asks all members, which takes a few seconds at most.
@@ -60,16 +91,29 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
                 index,
                 member.divergence(),
                 member.voters(),
-                asked.stream().map(CompletableFuture::join).toList());
+                asked.stream().map(CompletableFuture::join).toList(),
+                member.targetSize(),
+                replacement(member),
+                MachineIdCheck.of(member));
+    }
+
+    private static @Nullable Replacement replacement(MemberStores member) {
+        MemberPlan plan = member.cluster().plan();
+        Set<Long> present = member.members().stream().map(MemberInfo::id).collect(Collectors.toSet());
+        return present.contains(plan.newcomer()) && present.contains(plan.replaces())
+                ? new Replacement(plan.newcomer(), plan.replaces())
+                : null;
     }
 
     private static CompletableFuture<Observed> observe(MemberStores member, MemberInfo other) {
         long asked = millis();
         boolean connected = other.id() == member.id() || member.isConnected(other.id());
+        Caller caller = member.caller(other.id());
         return connected || member.awaitsRepair(other.id())
                 ? member.figures(other)
-                        .thenApply(figures -> new Observed(other, connected, figures.orElse(null), asked, millis()))
-                : CompletableFuture.completedFuture(new Observed(other, false, null, asked, asked));
+                        .thenApply(figures ->
+                                new Observed(other, connected, caller, figures.orElse(null), asked, millis()))
+                : CompletableFuture.completedFuture(new Observed(other, false, caller, null, asked, asked));
     }
 
     private static long millis() {
@@ -88,7 +132,7 @@ public record Examination(boolean quorum, long index, Divergence divergence, Set
                     Divergence.FENCE_REMEDY));
         }
         return Stream.concat(
-                        ClusterChecks.of(this).stream(),
+                        Stream.concat(ClusterChecks.of(this).stream(), machineIds.stream()),
                         members.stream().flatMap(each -> MemberChecks.of(this, each).stream()))
                 .sorted(Comparator.comparing(problem -> !problem.error()))
                 .toList();

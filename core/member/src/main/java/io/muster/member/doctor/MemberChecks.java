@@ -11,13 +11,19 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 
 /// The checks of one member.
 final class MemberChecks {
     private static final long MAX_LAG = 1000;
     private static final long MAX_SKEW_MILLIS = 1000;
+    // Planned restarts are rarer, and systemd restarts the packaged units after 10 s.
+    private static final int LOOP_LOSSES = 3;
     private static final int DISK_WARNING_PERCENT = 90;
     private static final Duration EXPIRY_WARNING = Duration.ofDays(30);
+
+    private static final String READ_LOG =
+            "find the cause with node-agent status or in its log; if it does not restart, check the network";
 
     private final Examination cluster;
     private final Observed member;
@@ -66,6 +72,9 @@ final class MemberChecks {
                             ? "no quorum shows which member is right; compare their keys before you replace one"
                             : replace);
         } else if (member.connected()) {
+            if (keepsRestarting()) {
+                warning("restarts", losses(), READ_LOG);
+            }
             if (member.vitals().isEmpty()) {
                 warning(
                         "unchecked",
@@ -82,6 +91,15 @@ final class MemberChecks {
                             + member.info().peerUrls().getFirst()
                             + "/version from each member. If its address has changed: ETCDCTL_API=2 etcdctl member update "
                             + member.info().hexId() + " URL");
+        } else if (cluster.replacement() != null && cluster.replacement().predecessor() == id) {
+            error("member-down", "is unreachable at " + peerUrls, "wait for its replacement to finish");
+        } else if (!member.caller().address().isEmpty()) {
+            error(
+                    "member-down",
+                    "runs and connects from " + member.caller().address() + ", but is unreachable at " + peerUrls,
+                    moved());
+        } else if (keepsRestarting()) {
+            error("member-down", "is unreachable at " + peerUrls + ", and " + losses(), READ_LOG);
         } else if (member.info().name().isEmpty()) {
             error(
                     "member-down",
@@ -95,11 +113,36 @@ final class MemberChecks {
             error(
                     "member-down",
                     "is unreachable at " + peerUrls,
-                    "start its service"
+                    "start its service; if that is started, node-agent status on its machine shows a restart loop or a changed address"
                             + (cluster.quorum()
-                                    ? ". If its data is lost, start it with " + join() + ". To retire it: " + remove
+                                    ? ". If its data is lost, start it with " + join()
+                                            + ". If its machine is lost, a new one with join: auto replaces it: at once with the same name or peer URL, otherwise after join-replace-after. To retire it: "
+                                            + remove
                                     : ""));
         }
+    }
+
+    private boolean keepsRestarting() {
+        return member.caller().recentLosses() >= LOOP_LOSSES;
+    }
+
+    private String losses() {
+        return "has lost its connection " + member.caller().recentLosses()
+                + " times within a minute, as in a restart loop";
+    }
+
+    // The source address of its connection is only a guess at its peer URL, as a router may have translated it.
+    private String moved() {
+        String address = member.caller().address();
+        String host = address.contains(":") ? "[" + address + "]" : address;
+        String listed = member.info().peerUrls().getFirst();
+        String guess = listed.replaceFirst("(?<=://).*(?=:\\d+$)", Matcher.quoteReplacement(host));
+        return "if its address has changed, run "
+                + (cluster.quorum()
+                        ? "ETCDCTL_API=2 etcdctl member update " + member.info().hexId() + " "
+                                + (guess.equals(listed) ? "URL" : guess)
+                        : "etcdctl readdress --data-dir DIR NAME=URL,... on each stopped member")
+                + ". Otherwise check its --listen-peer-urls, the firewall and its peer certificate";
     }
 
     private String join() {
@@ -205,10 +248,10 @@ final class MemberChecks {
     }
 
     private void error(String check, String problem, String remedy) {
-        found.add(new Problem(true, check, member.info().hexId(), member.label() + " " + problem, remedy));
+        found.add(new Problem(true, check, member.info().hexId(), cluster.label(member) + " " + problem, remedy));
     }
 
     private void warning(String check, String problem, String remedy) {
-        found.add(new Problem(false, check, member.info().hexId(), member.label() + " " + problem, remedy));
+        found.add(new Problem(false, check, member.info().hexId(), cluster.label(member) + " " + problem, remedy));
     }
 }

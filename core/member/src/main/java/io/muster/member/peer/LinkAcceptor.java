@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
     private final SocketLinks peers;
     private final Map<Long, Set<InboundLink>> open = new ConcurrentHashMap<>();
     private final Map<Long, InboundLink> speaking = new ConcurrentHashMap<>();
+    private final LinkLosses losses = new LinkLosses();
 
     LinkAcceptor(SocketLinks peers) {
         super("muster-link");
@@ -58,6 +60,7 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
     void speaks(long from, InboundLink link) {
         InboundLink before = speaking.put(from, link);
         if (before != null) {
+            losses.lost(from, System.nanoTime());
             before.close();
         }
     }
@@ -84,8 +87,21 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
     }
 
     void ended(long from, InboundLink link) {
-        speaking.remove(from, link);
+        if (speaking.remove(from, link)) {
+            losses.lost(from, System.nanoTime());
+        }
         open.computeIfPresent(from, (_, links) -> links.remove(link) && links.isEmpty() ? null : links);
+    }
+
+    Caller caller(long member) {
+        InboundLink link = speaking.get(member);
+        String address = "";
+        if (link != null && link.getEndPoint().isOpen()) {
+            address = link.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote
+                    ? remote.getAddress().getHostAddress()
+                    : "";
+        }
+        return new Caller(address, losses.recent(member, System.nanoTime()));
     }
 
     FrameReceiver newReceiver() {

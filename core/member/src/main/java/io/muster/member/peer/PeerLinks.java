@@ -39,6 +39,11 @@ public interface PeerLinks extends AutoCloseable {
         return true;
     }
 
+    /// What the member's links to this one show.
+    default Caller caller(long member) {
+        return Caller.UNKNOWN;
+    }
+
     /// The removed members that keep connecting.
     default List<Long> removedCallers() {
         return List.of();

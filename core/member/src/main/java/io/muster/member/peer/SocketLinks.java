@@ -122,6 +122,11 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
+    public Caller caller(long member) {
+        return acceptor.caller(member);
+    }
+
+    @Override
     public List<Long> removedCallers() {
         return removedCallers.at(System.nanoTime());
     }

@@ -1,9 +1,12 @@
 package io.muster.member.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.health.Divergence;
+import io.muster.member.peer.Caller;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.time.Instant;
@@ -36,6 +39,8 @@ class ExaminationTest {
         List<String> open = List.of();
         List<Long> removed = List.of();
         List<String> peerUrls = List.of();
+        Caller caller = Caller.UNKNOWN;
+        int target = 2;
 
         Examination.Observed as(long id) {
             var vitals = new Vitals(
@@ -60,6 +65,7 @@ class ExaminationTest {
                             List.of("http://m" + id + ":2379"),
                             learner),
                     connected,
+                    caller,
                     connected ? new MemberFigures(version, index, 1, 1, trouble, vitals) : null,
                     0,
                     delay);
@@ -105,12 +111,49 @@ class ExaminationTest {
     }
 
     @Test
+    void tellsAMovedMemberAndARestartLoopFromAStoppedOne() {
+        String moved = down(new Caller("10.0.0.9", 0)).remedy();
+        assertTrue(moved.contains("etcdctl member update 3 http://10.0.0.9:2380."), moved);
+        assertTrue(down(new Caller("", 3)).problem().contains("restart loop"));
+        assertTrue(down(new Caller("", 2)).remedy().startsWith("start its service"));
+        assertEquals("warning restarts 3", findings(third -> third.caller = new Caller("10.0.0.3", 3)));
+    }
+
+    @Test
+    void onlyWarnsOfAMissingVoter() {
+        assertEquals("warning target-size", findings(third -> third.target = 5));
+    }
+
+    @Test
+    void tellsTheTwoMembersOfAReplacementApart() {
+        var old = new Examination.Observed(
+                new MemberInfo(4, "m3", List.of("http://old:2380"), List.of()), false, Caller.UNKNOWN, null, 0, 0);
+        var members = List.of(new Report().as(1), new Report().as(2), new Report().as(3), old);
+        var replacement = new Examination.Replacement(3, 4);
+
+        assertEquals(
+                List.of("member m3 (4) is unreachable at http://old:2380", "member m3 (3) is replacing member m3 (4)"),
+                new Examination(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 4L), members, 3, replacement, List.of())
+                        .findings().stream().map(Problem::problem).toList());
+    }
+
+    private static Problem down(Caller caller) {
+        Report third = new Report();
+        third.connected = false;
+        third.caller = caller;
+        var members = List.of(new Report().as(1), new Report().as(2), third.as(3));
+        return new Examination(true, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null, List.of())
+                .findings()
+                .getFirst();
+    }
+
+    @Test
     void promisesNoElectionWhenASlowDiskHoldsUpTheQuorum() {
         Report slow = new Report();
         slow.trouble = "slow";
         var members = List.of(new Report().as(1), slow.as(2), slow.as(3));
 
-        String remedy = new Examination(false, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members)
+        String remedy = new Examination(false, INDEX, Divergence.NONE, Set.of(1L, 2L, 3L), members, 3, null, List.of())
                 .findings()
                 .getFirst()
                 .remedy();
@@ -140,7 +183,10 @@ class ExaminationTest {
                         INDEX,
                         divergence,
                         third.learner ? Set.of(1L, 2L) : Set.of(1L, 2L, 3L),
-                        List.of(new Report().as(1), new Report().as(2), third.as(3)))
+                        List.of(new Report().as(1), new Report().as(2), third.as(3)),
+                        third.target,
+                        null,
+                        List.of())
                 .findings().stream()
                         .map(found -> (found.severity() + " " + found.check() + " " + found.member()).strip())
                         .collect(Collectors.joining(", "));
