@@ -5,15 +5,27 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
-/// The standard output of this process while it is open.
+/// The standard output or the log of this process while it is open.
 final class CapturedOutput implements AutoCloseable {
-    private final PrintStream usual = System.out;
+    private final PrintStream usual;
+    private final Consumer<PrintStream> setter;
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
     private final CountDownLatch line = new CountDownLatch(1);
 
     CapturedOutput() {
-        System.setOut(new PrintStream(written, true, StandardCharsets.UTF_8) {
+        this(System.out, System::setOut);
+    }
+
+    static CapturedOutput ofLog() {
+        return new CapturedOutput(System.err, System::setErr);
+    }
+
+    private CapturedOutput(PrintStream usual, Consumer<PrintStream> setter) {
+        this.usual = usual;
+        this.setter = setter;
+        setter.accept(new PrintStream(written, true, StandardCharsets.UTF_8) {
             @Override
             public void println(String text) {
                 super.println(text);
@@ -35,6 +47,6 @@ final class CapturedOutput implements AutoCloseable {
 
     @Override
     public void close() {
-        System.setOut(usual);
+        setter.accept(usual);
     }
 }

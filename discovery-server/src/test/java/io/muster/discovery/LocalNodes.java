@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Whole nodes on real ports, each started from a command line, that find each other by a token.
 final class LocalNodes {
@@ -49,22 +50,28 @@ final class LocalNodes {
     }
 
     CompletableFuture<RunningServer> run(Place place, String token, String... more) {
+        return run(
+                place,
+                Stream.concat(Stream.of("--discovery=" + token), Stream.of(more))
+                        .toList());
+    }
+
+    CompletableFuture<RunningServer> run(Place place, List<String> more) {
         List<String> flags = new ArrayList<>(List.of(
                 "--name=" + place.name(),
                 "--data-dir=" + place.dataDir(),
                 "--listen-client-urls=" + place.clientUrl(),
                 "--advertise-client-urls=" + place.clientUrl(),
-                "--initial-advertise-peer-urls=" + place.peerUrl(),
-                "--discovery=" + token));
-        flags.addAll(List.of(more));
+                "--initial-advertise-peer-urls=" + place.peerUrl()));
+        flags.addAll(more);
         if (flags.stream().noneMatch(flag -> flag.startsWith("--listen-peer-urls"))) {
             flags.add("--listen-peer-urls=" + place.peerUrl());
         }
-        return run(place, flags);
+        return start(place, flags);
     }
 
     CompletableFuture<RunningServer> runFirst(Place place, String token) {
-        return run(
+        return start(
                 place,
                 List.of(
                         "--compat=0.4",
@@ -77,7 +84,7 @@ final class LocalNodes {
                         "-discovery=" + token));
     }
 
-    private CompletableFuture<RunningServer> run(Place place, List<String> flags) {
+    private CompletableFuture<RunningServer> start(Place place, List<String> flags) {
         CompletableFuture<RunningServer> node = new CompletableFuture<>();
         nodes.add(node);
         Thread.ofVirtual().name(place.name()).start(() -> {

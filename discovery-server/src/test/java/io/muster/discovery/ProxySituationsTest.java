@@ -64,8 +64,15 @@ class ProxySituationsTest {
 
         RunningServer proxy = standing(nodes.run(late, token, way.flag()));
 
-        // The second pair comes from the proxy.
-        assertEquals(List.of(size(token), listing(token), size(token), listing(token)), way.seen());
+        // The last three come from the proxy.
+        assertEquals(
+                List.of(
+                        size(token),
+                        listing(token),
+                        size(token),
+                        listing(token),
+                        "GET " + token + "/_cluster?quorum=true"),
+                way.seen());
         assertEquals(1, registrations(token));
         assertEquals(
                 "{\"PeerURLs\":[\"" + n0.peerUrl() + "\"]}",
@@ -76,7 +83,7 @@ class ProxySituationsTest {
         proxy.close();
         service.close();
         standing(nodes.run(late, token, way.flag()));
-        assertEquals(4, way.seen().size(), "one that has been a proxy asks no more: " + way.seen());
+        assertEquals(5, way.seen().size(), "a proxy that reaches a member asks no more: " + way.seen());
         assertEquals(200, write(late));
     }
 

@@ -57,6 +57,11 @@ public final class TokenAdminApi {
                 show(context, token);
             }
         }));
+        routes.addBlocking(admin("DELETE", one + "/cluster", Body.IGNORED), onToken((context, token) -> {
+            if (done(context, registry.administration().resetCluster(token))) {
+                show(context, token);
+            }
+        }));
         routes.add(admin(Route.ANY_METHOD, "/admin/*", Body.IGNORED), PlainResponse::notFound);
     }
 

@@ -3,6 +3,7 @@ package io.muster.discovery.http;
 import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.Administration;
 import io.muster.discovery.registry.TokenView;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.JsonWriter;
 
 /// A [TokenView] as JSON. Times have the format of RFC 3339, and unknown members are omitted.
@@ -61,6 +62,17 @@ final class TokenViewJson {
         view.end().ifPresent(end -> json.moment("expires", end));
         json.member("members", view.members(), TokenViewJson::write);
         json.member("surplus", view.surplus(), TokenViewJson::write);
+        view.cluster().ifPresent(cluster -> json.member("cluster")
+                .open()
+                .member("id", Long.toHexString(cluster.clusterId()))
+                .member("members", cluster.members(), TokenViewJson::writePublished)
+                .close());
+    }
+
+    private static void writePublished(JsonWriter json, MemberInfo member) {
+        json.open().member("id", member.hexId()).member("name", member.name());
+        json.member("peerURLs", member.peerUrls(), JsonWriter::string);
+        json.close();
     }
 
     private static void write(JsonWriter json, TokenView.Member member) {

@@ -4,6 +4,7 @@ import io.muster.discovery.edge.Invitation;
 import io.muster.discovery.registry.TokenView;
 import io.muster.http.page.Assets;
 import io.muster.http.page.Excerpt;
+import io.muster.member.cluster.PublishedCluster;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// The model of a token's page.
 ///
 /// @param join how nodes register; null when that is a secret
+/// @param cluster null until the running cluster has published its members
 /// @param omitted the number of registrations that are not listed
 /// @param open whether members are missing
 record TokenPage(
@@ -33,6 +35,7 @@ record TokenPage(
         long size,
         @Nullable Seats seats,
         List<Fact> facts,
+        @Nullable Cluster cluster,
         List<Member> members,
         boolean late,
         List<Member> surplus,
@@ -87,6 +90,20 @@ record TokenPage(
                             .orElse(null));
         }
     }
+
+    record Cluster(String clusterId, List<Current> current) {
+        static Cluster of(PublishedCluster published) {
+            return new Cluster(
+                    Long.toHexString(published.clusterId()),
+                    published.members().stream()
+                            .map(member -> new Current(
+                                    member.name().isEmpty() ? member.hexId() + " (not started)" : member.name(),
+                                    member.peerUrls()))
+                            .toList());
+        }
+    }
+
+    record Current(String name, List<String> urls) {}
 
     /// @param cut whether the text is only the beginning
     record Report(Moment received, String text, boolean cut) {
@@ -144,6 +161,7 @@ record TokenPage(
                 view.size(),
                 seats(view),
                 List.copyOf(facts),
+                view.cluster().map(Cluster::of).orElse(null),
                 rows(view.members(), reportChars),
                 !view.surplus().isEmpty(),
                 rows(view.surplus(), reportChars),

@@ -3,6 +3,7 @@ package io.muster.discovery.registry;
 import io.muster.discovery.registry.TokenRecord.Claim;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Node;
+import io.muster.member.cluster.PublishedCluster;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -56,12 +57,16 @@ public final class Administration {
     /// they restart.
     ///
     /// @return false when no such token is in service
+    /// @throws IllegalArgumentException when its cluster has run
     public boolean resize(Token token, ClusterSize size) throws RegistryUnavailable {
         while (true) {
             TokenContents contents = TokenContents.read(token, keyspace);
             Optional<TokenRecordStore.Versioned> stored = inService(contents);
             if (stored.isEmpty()) {
                 return false;
+            }
+            if (size.members() != contents.members()) {
+                requireNoCluster(contents);
             }
             TokenRecord tokenRecord = stored.get().tokenRecord();
             boolean complete = contents.registrants().size() >= size.members();
@@ -70,7 +75,8 @@ public final class Administration {
             // The record first, since it is compared. Setting the size twice is harmless.
             TokenRecord after = tokenRecord
                     .completedAt(complete ? completed : null)
-                    .withBytes(MemoryEstimate.ofToken(size.members(), contents.values()));
+                    .withBytes(MemoryEstimate.ofToken(size.members(), contents.values())
+                            + MemoryEstimate.ofPublication(contents.publishedText()));
             if (records.replace(token, stored.get(), after)) {
                 keyspace.write(new Command.Set(token.sizeKey(), false, size.toString(), null, false));
                 return true;
@@ -81,6 +87,7 @@ public final class Administration {
     /// Removes a registration. Nodes that wait mistake the removal for a registration, and give up.
     ///
     /// @return false when there is no such registration
+    /// @throws IllegalArgumentException for an initial member of a cluster that has run
     public boolean removeMember(Token token, String id) throws RegistryUnavailable {
         while (true) {
             TokenContents contents = TokenContents.read(token, keyspace);
@@ -88,6 +95,11 @@ public final class Administration {
             if (stored.isEmpty()
                     || contents.registrant(token.directory().child(id)).isEmpty()) {
                 return false;
+            }
+            if (contents.registrants().stream()
+                    .limit(Math.max(0, contents.members()))
+                    .anyMatch(node -> node.key().name().equals(id))) {
+                requireNoCluster(contents);
             }
             boolean complete = contents.registrants().size() - 1L >= contents.members();
             TokenRecord tokenRecord = stored.get().tokenRecord();
@@ -97,6 +109,25 @@ public final class Administration {
                 keyspace.remove(token.reportsKey().child(id));
                 return true;
             }
+        }
+    }
+
+    /// Drops the members that a cluster has published, and lets any cluster publish next.
+    ///
+    /// @return false when no such token is in service
+    public boolean resetCluster(Token token) throws RegistryUnavailable {
+        if (inService(TokenContents.read(token, keyspace)).isEmpty()) {
+            return false;
+        }
+        keyspace.write(new Command.Set(token.clusterKey(), false, PublishedCluster.RESET, null, false));
+        return true;
+    }
+
+    // Other initial members would bootstrap a second cluster.
+    private static void requireNoCluster(TokenContents contents) {
+        if (contents.published().isPresent()) {
+            throw new IllegalArgumentException("the token's cluster has run, so its size and initial members are final;"
+                    + " use a new token, or first send DELETE /admin/tokens/" + contents.token() + "/cluster");
         }
     }
 

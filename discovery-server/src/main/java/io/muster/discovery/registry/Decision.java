@@ -23,6 +23,9 @@ sealed interface Decision {
     /// @param id the key's name below the token
     record Register(String id, String value) implements Decision {}
 
+    /// Store the members of the running cluster, unless another publication comes first.
+    record Publish(String value) implements Decision {}
+
     /// Create a token that its founder names, as in private discovery.
     record CreateToken(ClusterSize size) implements Decision {}
 }

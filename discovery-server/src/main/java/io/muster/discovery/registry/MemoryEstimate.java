@@ -1,5 +1,6 @@
 package io.muster.discovery.registry;
 
+import io.muster.keyspace.membership.MemberInfo;
 import java.util.Map;
 
 /// Estimates of the memory that tokens take up, in bytes. They are rough, and rather too high.
@@ -36,6 +37,18 @@ final class MemoryEstimate {
     /// @param text the report as stored
     static long ofReport(String text) {
         return ENTRY + ofText(text);
+    }
+
+    /// @param text the members that the cluster has published; empty for none
+    static long ofPublication(String text) {
+        return text.isEmpty() ? 0 : ENTRY + ofText(text);
+    }
+
+    /// A published member in a view.
+    static long ofView(MemberInfo member) {
+        return ENTRY
+                + ofText(member.name())
+                + member.peerUrls().stream().mapToLong(url -> URL + ofText(url)).sum();
     }
 
     /// A member in a view, where its value is also split into a name and URLs.

@@ -190,7 +190,9 @@ public final class Registry implements AutoCloseable {
     /// short, since it delays all other watches. Some calls come without a change.
     public KeySubscription subscribe(Token token, Runnable changed) {
         return KeySubscription.begin(
-                keyspace, List.of(token.directory(), token.recordKey(), token.reportsKey()), changed);
+                keyspace,
+                List.of(token.directory(), token.clusterKey(), token.recordKey(), token.reportsKey()),
+                changed);
     }
 
     /// The administrator's operations.

@@ -2,6 +2,7 @@ package io.muster.discovery.registry;
 
 import io.muster.common.tls.Digests;
 import io.muster.keyspace.Key;
+import io.muster.member.cluster.PublishedCluster;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -74,6 +75,11 @@ public record Token(String name) {
     /// The key of the cluster's size, which nodes read first.
     public Key sizeKey() {
         return directory().child("_config/size");
+    }
+
+    /// The key at which the running cluster publishes its members.
+    public Key clusterKey() {
+        return directory().child(PublishedCluster.NAME);
     }
 
     /// The key of the token's record.

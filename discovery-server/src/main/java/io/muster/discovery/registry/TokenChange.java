@@ -5,6 +5,7 @@ import io.muster.keyspace.Command;
 import io.muster.keyspace.Condition;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
+import io.muster.keyspace.Node;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,13 @@ sealed interface TokenChange {
             boolean dir,
             String value,
             @Nullable Duration ttl,
-            Condition condition) implements TokenChange {}
+            Condition condition) implements TokenChange {
+        /// Whether an existing node meets the condition.
+        boolean isMetBy(Node node) {
+            return (condition.prevIndex() == 0 || condition.prevIndex() == node.modifiedIndex())
+                    && (condition.prevValue().isEmpty() || condition.prevValue().equals(node.value()));
+        }
+    }
 
     /// Creates a node with a name of the store's choice; `key` is its directory.
     record InOrder(Key key) implements TokenChange {}

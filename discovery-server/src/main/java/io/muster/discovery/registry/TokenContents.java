@@ -4,6 +4,7 @@ import io.muster.discovery.registry.TokenRecord.Claim;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Node;
+import io.muster.member.cluster.PublishedCluster;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -18,6 +19,7 @@ import java.util.Optional;
 /// @param size the size node, even if its value is no number; empty when there is none
 /// @param state the state node of etcd 0.4; empty when there is none
 /// @param registrants the registrations in their order
+/// @param publication the node with the running cluster's members; only read for a full token
 /// @param index the store's index at this read
 record TokenContents(
         Token token,
@@ -25,6 +27,7 @@ record TokenContents(
         Optional<Node> size,
         Optional<Node> state,
         List<Node> registrants,
+        Optional<Node> publication,
         Optional<TokenRecordStore.Versioned> stored,
         long index) {
     TokenContents {
@@ -40,18 +43,25 @@ record TokenContents(
         List<Node> registrants = listing.map(event -> event.node().nodes()).orElse(List.of()).stream()
                 .sorted(Comparator.comparingLong(Node::createdIndex))
                 .toList();
+        Optional<Node> publication =
+                isFull(size, registrants) ? keyspace.find(token.clusterKey()).map(Event::node) : Optional.empty();
         return new TokenContents(
                 token,
                 listing.isPresent(),
                 size,
                 state,
                 registrants,
+                publication,
                 stored,
                 listing.map(Event::index).orElseGet(() -> keyspace.keyspace().index()));
     }
 
     /// The size as a number; 0 when it is missing or invalid.
     long members() {
+        return number(size);
+    }
+
+    private static long number(Optional<Node> size) {
         try {
             return size.map(node -> Long.parseLong(String.valueOf(node.value())))
                     .orElse(0L);
@@ -69,7 +79,21 @@ record TokenContents(
 
     /// Whether the next registration comes too late for a founder.
     boolean hasAllFounders() {
-        return members() > 0 && registrants.size() >= members();
+        return isFull(size, registrants);
+    }
+
+    private static boolean isFull(Optional<Node> size, List<Node> registrants) {
+        return number(size) > 0 && registrants.size() >= number(size);
+    }
+
+    /// The text of the publication; empty without one.
+    String publishedText() {
+        return publication.map(Node::value).orElse("");
+    }
+
+    /// The members that the running cluster has published.
+    Optional<PublishedCluster> published() {
+        return PublishedCluster.parse(publishedText());
     }
 
     /// Nodes of etcd 0.4 know no size. The first of them leaves a state, and serves.

@@ -6,6 +6,7 @@ import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Failure;
 import io.muster.keyspace.Node;
+import io.muster.member.cluster.PublishedCluster;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +53,9 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
         }
         if (place.equals(STATE)) {
             return decideState(change);
+        }
+        if (place.equals(PublishedCluster.NAME)) {
+            return new PublicationRules(contents).decide(change);
         }
         if (place.startsWith("_")) {
             return reject(ErrorCode.INVALID_FIELD, "names that begin with an underscore are reserved");
@@ -141,10 +145,7 @@ record TokenRules(TokenContents contents, Instant now, int valueBytes) {
 
     /// Decides about a write to a node that exists.
     private Decision decideExisting(TokenChange.Write write, Node there) {
-        boolean holds = (write.condition().prevIndex() == 0 || write.condition().prevIndex() == there.modifiedIndex())
-                && (write.condition().prevValue().isEmpty()
-                        || write.condition().prevValue().equals(there.value()));
-        if (write.action() == Action.CREATE || there.dir() || !holds) {
+        if (write.action() == Action.CREATE || there.dir() || !write.isMetBy(there)) {
             return new Decision.Forward();
         }
         String value = String.valueOf(there.value());

@@ -1,5 +1,6 @@
 package io.muster.discovery.registry;
 
+import io.muster.member.cluster.PublishedCluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 /// @param size the number of members that the cluster is to have
 /// @param members the first `size` registrants in their order; they found the cluster
 /// @param surplus the later registrants
+/// @param cluster the members that the running cluster has published
 /// @param created the time of creation, or of the first request
 /// @param end the planned time of expiry; empty for never, or after expiry
 public record TokenView(
@@ -21,6 +23,7 @@ public record TokenView(
         long size,
         List<Member> members,
         List<Member> surplus,
+        Optional<PublishedCluster> cluster,
         Optional<Instant> created,
         Optional<Instant> end) {
     public TokenView {
@@ -31,8 +34,12 @@ public record TokenView(
     /// An estimate of the memory of this view's registrations and reports.
     public long bytes() {
         return Stream.concat(members.stream(), surplus.stream())
-                .mapToLong(MemoryEstimate::ofView)
-                .sum();
+                        .mapToLong(MemoryEstimate::ofView)
+                        .sum()
+                + cluster.stream()
+                        .flatMap(published -> published.members().stream())
+                        .mapToLong(MemoryEstimate::ofView)
+                        .sum();
     }
 
     /// The progress of the bootstrap.

@@ -42,6 +42,7 @@ final class TokenViewBuilder {
                 size,
                 registered.subList(0, founders),
                 registered.subList(founders, registered.size()),
+                contents.published(),
                 tokenRecord.map(TokenRecord::created),
                 expired.isPresent() ? Optional.empty() : contents.end(settings.lifetimes())));
     }

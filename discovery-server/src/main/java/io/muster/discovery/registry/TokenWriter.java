@@ -2,8 +2,11 @@ package io.muster.discovery.registry;
 
 import io.muster.discovery.registry.TokenRecord.Claim;
 import io.muster.keyspace.Action;
+import io.muster.keyspace.Command;
+import io.muster.keyspace.Condition;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
+import io.muster.keyspace.Key;
 import io.muster.keyspace.KeyCommand;
 import io.muster.keyspace.Outcome;
 import java.time.Instant;
@@ -69,6 +72,11 @@ final class TokenWriter {
                 case Decision.TooLate late -> {
                     return LateRegistration.registeredEvent(change.key(), late.value(), contents.index());
                 }
+                case Decision.Publish publish -> {
+                    if (countPublication(contents, publish.value(), now)) {
+                        return keyspace.submit(replacement(contents, publish.value()));
+                    }
+                }
                 case Decision.CreateToken create -> {
                     if (createToken(contents, create.size(), now)) {
                         return keyspace.submit(command);
@@ -110,6 +118,29 @@ final class TokenWriter {
         return saved;
     }
 
+    private boolean countPublication(TokenContents contents, String value, Instant now) throws RegistryUnavailable {
+        TokenRecord before = contents.tokenRecord().orElseGet(() -> TokenRecord.of(now, false, 0));
+        long bytes =
+                MemoryEstimate.ofToken(contents.members(), contents.values()) + MemoryEstimate.ofPublication(value);
+        if (!usage.addBytes(bytes - before.bytes())) {
+            throw usage.full();
+        }
+        boolean saved = saveRecord(contents, before.withBytes(bytes));
+        if (!saved) {
+            usage.addBytes(before.bytes() - bytes);
+        }
+        return saved;
+    }
+
+    // It fails if another server has stored a publication since the rules were applied.
+    private static KeyCommand replacement(TokenContents contents, String value) {
+        Key key = contents.token().clusterKey();
+        return contents.publication()
+                .<KeyCommand>map(before ->
+                        new Command.CompareAndSwap(key, value, null, new Condition("", before.modifiedIndex()), false))
+                .orElseGet(() -> new Command.Create(key, false, value, null));
+    }
+
     /// Returns false when another server changed the record meanwhile. The caller must decide again.
     private boolean saveRecord(TokenContents contents, TokenRecord after) throws RegistryUnavailable {
         TokenRecordStore.Versioned before = contents.stored().orElseGet(() -> new TokenRecordStore.Versioned(after, 0));
@@ -127,7 +158,8 @@ final class TokenWriter {
                 values.put(id, claim.value());
             }
         });
-        TokenRecord claimed = claiming.withBytes(MemoryEstimate.ofToken(contents.members(), values));
+        TokenRecord claimed = claiming.withBytes(MemoryEstimate.ofToken(contents.members(), values)
+                + MemoryEstimate.ofPublication(contents.publishedText()));
         long registered = contents.registrants().size() + 1L;
         boolean completes = contents.members() > 0 && registered >= contents.members();
         return completes && tokenRecord.completed() == null ? claimed.completedAt(now) : claimed;

@@ -54,13 +54,22 @@ record KeyReader(TokenAccess access) {
             return GrpcReply.refuse(Code.OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
         }
         List<KeyValue> shown = found.nodes().stream()
-                .flatMap(node -> token.show(node).stream())
+                .flatMap(node -> isClusterKey(token, span)
+                        ? Stream.of(ShownToken.keyValue(token.clusterKey(), node))
+                        : token.show(node).stream())
                 .filter(kv -> span.contains(kv.getKey()))
                 .toList();
         return GrpcReply.of(RangeAnswer.of(request, shown, access.header(found.index())));
     }
 
+    private static boolean isClusterKey(ShownToken token, KeySpan span) {
+        return span.end().isEmpty() && span.first().equals(token.clusterKey());
+    }
+
     private Found find(ShownToken token, KeySpan span, Consistency consistency) throws RegistryUnavailable {
+        if (isClusterKey(token, span)) {
+            return find(token, token.stored().token().clusterKey(), consistency);
+        }
         Found size = span.contains(token.sizeKey())
                 ? find(token, token.stored().token().sizeKey(), consistency)
                 : new Found(List.of(), Long.MAX_VALUE);

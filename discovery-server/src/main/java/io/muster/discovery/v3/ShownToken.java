@@ -21,11 +21,19 @@ record ShownToken(Token name, Registry.ResolvedToken stored) {
         return ByteString.copyFromUtf8(path(SIZE));
     }
 
+    /// The key at which the cluster publishes its members. Ranges and watches omit it.
+    ByteString clusterKey() {
+        return ByteString.copyFromUtf8(name.clusterKey().path());
+    }
+
     /// The key in the registry for a key of v3; empty when a token has no such key.
     Optional<Key> storedKey(ByteString key) {
         String path = Utf8.decode(key.toByteArray());
         if (path.equals(path(SIZE))) {
             return Optional.of(stored.token().sizeKey());
+        }
+        if (key.equals(clusterKey())) {
+            return Optional.of(stored.token().clusterKey());
         }
         if (!path.startsWith(path(MEMBERS))) {
             return Optional.empty();
@@ -50,14 +58,18 @@ record ShownToken(Token name, Registry.ResolvedToken stored) {
         if (node.dir()) {
             return Optional.empty();
         }
-        return shownKey(node.key()).map(key -> KeyValue.newBuilder()
+        return shownKey(node.key()).map(key -> keyValue(key, node));
+    }
+
+    static KeyValue keyValue(ByteString key, Node node) {
+        return KeyValue.newBuilder()
                 .setKey(key)
                 .setValue(ByteString.copyFrom(Utf8.encode(String.valueOf(node.value()))))
                 .setCreateRevision(node.createdIndex())
                 .setModRevision(node.modifiedIndex())
                 // The store does not count changes; a registration has one, unless etcd 0.4 renews it.
                 .setVersion(node.createdIndex() == node.modifiedIndex() ? 1 : 2)
-                .build());
+                .build();
     }
 
     /// A text about keys in the registry, with the client's keys instead.

@@ -4,30 +4,50 @@ import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
+import io.muster.keyspace.server.bootstrap.DiscoveryUrl;
 import io.muster.keyspace.server.bootstrap.KnownCluster;
+import io.muster.keyspace.server.bootstrap.PublicationSlot;
+import io.muster.keyspace.server.bootstrap.UrlPublicationSlot;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.PublishedCluster;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads the configured source of a cluster's members, and changes nothing.
 final class ClusterLookup {
+    /// For a decision that missing addresses would make wrong.
+    static final int ATTEMPTS = 5;
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterStart.class);
 
     private ClusterLookup() {}
 
     /// Empty while the discovery token is not full.
     static Optional<KnownCluster> peek(ServerConfig config) throws StartFailure, InterruptedException {
+        Optional<InitialCluster> initial = initial(config, LOG::info);
+        if (initial.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(published(config, ATTEMPTS)
+                .map(found -> new KnownCluster(initial.get(), found.clusterId(), found.peerUrls()))
+                .orElseGet(() -> new KnownCluster(initial.get())));
+    }
+
+    /// The initial members; empty while the discovery token is not full.
+    static Optional<InitialCluster> initial(ServerConfig config, Consumer<String> notice)
+            throws StartFailure, InterruptedException {
         return switch (config.source()) {
-            case ClusterSource.Listed listed -> Optional.of(new KnownCluster(listed.cluster()));
-            case ClusterSource.DnsRecords recorded ->
-                Optional.of(new KnownCluster(ClusterStart.lookUp(config, recorded)));
-            case ClusterSource.Token token -> TokenDiscovery.peek(config, token).map(KnownCluster::new);
+            case ClusterSource.Listed listed -> Optional.of(listed.cluster());
+            case ClusterSource.DnsRecords recorded -> Optional.of(ClusterStart.lookUp(config, recorded));
+            case ClusterSource.Token token -> TokenDiscovery.peek(config, token, notice);
             case ClusterSource.Discovery discovered -> {
                 try (WebClient http = BootstrapHttp.open(Optional.ofNullable(discovered.proxy()))) {
-                    yield DiscoveryJoin.peek(http, Thread::sleep, LOG::info, discovered.url(), config.member(0))
-                            .map(KnownCluster::new);
+                    yield DiscoveryJoin.peek(http, Thread::sleep, notice, discovered.url(), config.member(0));
                 } catch (IllegalArgumentException e) {
                     throw new StartFailure(String.valueOf(e.getMessage()), e);
                 }
@@ -36,5 +56,42 @@ final class ClusterLookup {
                 throw new StartFailure(
                         "cannot join: --join=auto needs --initial-cluster or the discovery of etcd 2 or 3; set one, or name client URLs in --join");
         };
+    }
+
+    static boolean hasToken(ServerConfig config) {
+        return config.source() instanceof ClusterSource.Discovery || config.source() instanceof ClusterSource.Token;
+    }
+
+    /// The members that the cluster has published at its token. Empty without a token, and if they cannot be read.
+    ///
+    /// @param attempts how often to ask a service that does not respond
+    static Optional<PublishedCluster> published(ServerConfig config, int attempts) throws InterruptedException {
+        if (!hasToken(config)) {
+            return Optional.empty();
+        }
+        for (int attempt = 1; ; attempt++) {
+            try (PublicationSlot slot = slot(config)) {
+                return slot.read().cluster();
+            } catch (PublicationSlot.Failed e) {
+                if (attempt >= attempts || e.kind() != PublicationSlot.Kind.UNAVAILABLE) {
+                    LOG.info("discovery: cannot read the cluster's current addresses: {}", e.getMessage());
+                    return Optional.empty();
+                }
+            }
+            Thread.sleep(Duration.ofSeconds(attempt));
+        }
+    }
+
+    /// The key with the cluster's current members, for a server that [#hasToken].
+    static PublicationSlot slot(ServerConfig config) throws PublicationSlot.Failed {
+        try {
+            if (config.source() instanceof ClusterSource.Discovery(String url, String proxy)) {
+                return new UrlPublicationSlot(DiscoveryUrl.parse(url), BootstrapHttp.open(Optional.ofNullable(proxy)));
+            }
+            return TokenDiscovery.slot((ClusterSource.Token) config.source());
+        } catch (StartFailure | IllegalArgumentException e) {
+            throw new PublicationSlot.Failed(
+                    PublicationSlot.Kind.UNSUPPORTED, "the discovery flags are invalid: " + e.getMessage());
+        }
     }
 }

@@ -57,8 +57,14 @@ public final class ProxyServer implements RunningServer {
             throws InterruptedException {
         // A proxy forwards with its own certificate, so it must not admit a client that the members would reject.
         TlsFollower rules = new TlsFollower(tls, tls.policy());
-        ClusterEndpoints endpoints =
-                new ClusterEndpoints(file, known, listed(config), config.proxy(), tls.toPeers(), rules::follow);
+        ClusterEndpoints endpoints = new ClusterEndpoints(
+                file,
+                known,
+                listed(config),
+                () -> ClusterLookup.published(config, 1),
+                config.proxy(),
+                tls.toPeers(),
+                rules::follow);
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),
@@ -100,7 +106,7 @@ public final class ProxyServer implements RunningServer {
     }
 
     private static List<String> remembered(ServerConfig config, ClusterFile file, List<String> peerUrls) {
-        if (config.source() instanceof ClusterSource.Discovery || config.source() instanceof ClusterSource.Token) {
+        if (ClusterLookup.hasToken(config)) {
             LOG.warn(
                     "discovery token ignored since the proxy has already been initialized. Valid cluster file found"
                             + " at \"{}\"",

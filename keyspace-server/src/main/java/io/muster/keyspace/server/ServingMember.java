@@ -47,9 +47,11 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             ClientApi api,
             Optional<MonitoringPort> monitoring,
             ReadyLog ready,
-            Optional<MachineHeartbeat> heartbeat) {
+            Optional<MachineHeartbeat> heartbeat,
+            Optional<AddressPublisher> publisher) {
         void close() {
             ready.close();
+            publisher.ifPresent(AddressPublisher::close);
             heartbeat.ifPresent(MachineHeartbeat::close);
             monitoring.ifPresent(MonitoringPort::close);
             api.close();
@@ -140,7 +142,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         MachineHeartbeat.begin(
                                 config.source(),
                                 config.name(),
-                                config.peerUrls().getFirst()))));
+                                config.peerUrls().getFirst()),
+                        AddressPublisher.begin(config, member, tls.toPeers()))));
     }
 
     @Override

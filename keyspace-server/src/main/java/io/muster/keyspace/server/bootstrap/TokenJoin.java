@@ -57,12 +57,7 @@ public final class TokenJoin implements AutoCloseable {
     public TokenJoin(
             ClusterSource.Token source, ClientTls tls, Sleeper sleeper, Consumer<String> notice, MemberInfo self) {
         DiscoveryEtcd etcd = source.etcd();
-        DiscoveryEtcd.Limits limits = etcd.limits();
-        this.client = new EtcdClient(new EtcdAccess(
-                etcd.endpoints(),
-                tls::context,
-                etcd.user().isEmpty() ? null : new EtcdAccess.Login(etcd.user(), etcd.password()),
-                new EtcdAccess.Limits(limits.connect(), limits.answer(), limits.silence(), limits.ping())));
+        this.client = connect(etcd, tls);
         this.notice = notice;
         this.backoff = new Backoff(sleeper, notice);
         this.peers = new PeerNotices(notice, self.hexId());
@@ -71,6 +66,15 @@ public final class TokenJoin implements AutoCloseable {
         this.refusals = new TokenErrors(token);
         this.self = self;
         this.members = Key.of(TokenErrors.REGISTRY + token + "/members");
+    }
+
+    static EtcdClient connect(DiscoveryEtcd etcd, ClientTls tls) {
+        DiscoveryEtcd.Limits limits = etcd.limits();
+        return new EtcdClient(new EtcdAccess(
+                etcd.endpoints(),
+                tls::context,
+                etcd.user().isEmpty() ? null : new EtcdAccess.Login(etcd.user(), etcd.password()),
+                new EtcdAccess.Limits(limits.connect(), limits.answer(), limits.silence(), limits.ping())));
     }
 
     /// Registers this member, and waits for the others.
@@ -276,7 +280,7 @@ public final class TokenJoin implements AutoCloseable {
         }
     }
 
-    private static <A> GrpcReply<A> reply(CompletableFuture<GrpcReply<A>> reply) throws InterruptedException {
+    static <A> GrpcReply<A> reply(CompletableFuture<GrpcReply<A>> reply) throws InterruptedException {
         try {
             return reply.get();
         } catch (ExecutionException e) {

@@ -6,6 +6,7 @@ import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.RunningCluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,14 +29,23 @@ import org.slf4j.LoggerFactory;
 /// A thread asks the members at their peer ports, at the start and then at intervals. It also asks soon after
 /// an endpoint has failed, because that may be the first sign of a membership change. The addresses are in
 /// random order, so that not all proxies use the same member. When no member responds, the last known
-/// addresses stay in use.
+/// addresses stay in use, and it also asks at the addresses that the cluster has published at its discovery token.
 public final class ClusterEndpoints implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterEndpoints.class);
 
     // As in etcd: a proxy that knows no member yet asks often.
     private static final Duration EAGER_INTERVAL = Duration.ofSeconds(1);
 
+    // Many proxies may share one discovery service.
+    private static final Duration HINT_INTERVAL = Duration.ofSeconds(5);
+
+    /// The members that the cluster has published at its discovery token.
+    public interface Hints {
+        Optional<PublishedCluster> read() throws InterruptedException;
+    }
+
     private final ClusterFile file;
+    private final Hints hints;
     private final List<String> firstPeerUrls;
     private final ProxySettings settings;
     private final ClientTls tls;
@@ -45,6 +55,7 @@ public final class ClusterEndpoints implements AutoCloseable {
     private final Thread thread;
     private volatile List<String> clientUrls = List.of();
     private List<String> peerUrls;
+    private long hintsDue = System.nanoTime();
 
     /// Asks the members once before it returns.
     ///
@@ -56,11 +67,13 @@ public final class ClusterEndpoints implements AutoCloseable {
             ClusterFile file,
             List<String> known,
             List<String> first,
+            Hints hints,
             ProxySettings settings,
             ClientTls tls,
             Consumer<ClusterMode> modes)
             throws InterruptedException {
         this.file = file;
+        this.hints = hints;
         this.peerUrls = List.copyOf(known);
         this.firstPeerUrls = List.copyOf(first);
         this.settings = settings;
@@ -122,7 +135,14 @@ public final class ClusterEndpoints implements AutoCloseable {
         asked.addAll(firstPeerUrls);
         Optional<RunningCluster> cluster;
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
-            cluster = RunningCluster.ask(http, List.copyOf(asked), LOG::info);
+            // At the first start, another cluster may have the addresses of the initial members.
+            cluster = clientUrls.isEmpty() && written().isEmpty() ? askAtHints(http) : Optional.empty();
+            if (cluster.isEmpty()) {
+                cluster = RunningCluster.ask(http, List.copyOf(asked), LOG::info);
+            }
+            if (cluster.isEmpty()) {
+                cluster = askAtHints(http);
+            }
         }
         if (cluster.isEmpty()) {
             LOG.warn("no member responds at {}; continuing with {}", asked, clientUrls);
@@ -138,6 +158,24 @@ public final class ClusterEndpoints implements AutoCloseable {
         clientUrls = List.copyOf(shuffled);
         failedAt.keySet().retainAll(clients);
         remember(urls(cluster.get(), MemberInfo::peerUrls));
+    }
+
+    private Optional<RunningCluster> askAtHints(WebClient http) throws InterruptedException {
+        if (System.nanoTime() - hintsDue < 0) {
+            return Optional.empty();
+        }
+        Optional<PublishedCluster> published = hints.read();
+        hintsDue = System.nanoTime() + HINT_INTERVAL.toNanos();
+        for (String url : published.map(PublishedCluster::peerUrls).orElse(List.of())) {
+            Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info)
+                    .filter(running ->
+                            running.clusterId() == published.orElseThrow().clusterId());
+            if (found.isPresent()) {
+                LOG.info("found the cluster at {}, which it has published at the discovery token", url);
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     private void remember(List<String> now) {
