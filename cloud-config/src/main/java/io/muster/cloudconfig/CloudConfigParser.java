@@ -9,18 +9,18 @@ import io.muster.cloudconfig.CloudConfig.User;
 import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.ContentEncoding;
 import io.muster.cloudconfig.document.Value;
-import io.muster.cloudconfig.document.YamlScalars;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.rules.Deployment;
 import io.muster.cloudconfig.rules.FileRules;
 import io.muster.cloudconfig.rules.ForeignKeys;
 import io.muster.cloudconfig.rules.IgnoredFileKeys;
+import io.muster.cloudconfig.rules.OptionValues;
+import io.muster.cloudconfig.rules.UnsetAddresses;
 import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import io.muster.cloudconfig.schema.UnitCommand;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +54,11 @@ public final class CloudConfigParser {
                         coreos.section(OptionSection.ETCD2.key()).or(() -> coreos.section(OptionSection.ETCD.key())))
                 .flatMap(member -> member.text("discovery"))
                 .map(url -> url.value().strip());
+    }
+
+    /// The cause and remedy if an address of the member has a placeholder that these addresses leave empty.
+    public static Optional<String> unsetMemberAddress(UserData data, Scope scope, Addresses addresses) {
+        return readQuietly(data, scope).flatMap(document -> UnsetAddresses.find(document, addresses));
     }
 
     /// Parses a document after its address placeholders were filled in. The findings keep the positions of the
@@ -190,25 +195,10 @@ public final class CloudConfigParser {
     private static Map<OptionSection, ServiceOptions> options(Value.Section coreos) {
         Map<OptionSection, ServiceOptions> all = new EnumMap<>(OptionSection.class);
         for (OptionSection section : OptionSection.values()) {
-            coreos.section(section.key()).ifPresent(found -> {
-                Map<String, String> values = new LinkedHashMap<>();
-                found.values().forEach((option, value) -> values.put(option, text(value)));
-                all.put(section, new ServiceOptions(section, values));
-            });
+            coreos.section(section.key())
+                    .ifPresent(found -> all.put(section, new ServiceOptions(section, OptionValues.of(section, found))));
         }
         return all;
-    }
-
-    private static String text(Value value) {
-        return switch (value) {
-            // a folded block ends in a line break that is not part of the value
-            case Value.Text text -> text.value().stripTrailing();
-            case Value.Flag flag -> flag.value() ? "true" : "";
-            case Value.Whole whole -> whole.value() == 0 ? "" : Long.toString(whole.value());
-            case Value.Fraction fraction -> fraction.value() == 0 ? "" : YamlScalars.print(fraction.value());
-            case Value.Items items -> throw new IllegalStateException("an option is no list");
-            case Value.Section section -> throw new IllegalStateException("an option is no section");
-        };
     }
 
     private static Optional<Oem> oem(Value.Section oem) {

@@ -35,7 +35,9 @@ record DocumentReader(Scope scope, Deployment deployment, Report.Builder report)
         if (tree.isEmpty() && !report.hasErrors()) {
             SchemaCheck.empty(report, Position.START);
         }
-        Optional<Value.Section> document = tree.flatMap(this::inScope).map(new SchemaCheck(report)::document);
+        SchemaCheck check = new SchemaCheck(report);
+        Optional<Value.Section> document =
+                tree.flatMap(whole -> inScope(whole, check)).map(check::document);
         KeyPositions positions = tree.map(KeyPositions::of).orElse(KeyPositions.NONE);
         if (document.isPresent()) {
             PlaceholderRules.check(text, positions, report);
@@ -49,13 +51,16 @@ record DocumentReader(Scope scope, Deployment deployment, Report.Builder report)
         return document;
     }
 
-    private Optional<YamlNode> inScope(YamlNode tree) {
+    private Optional<YamlNode> inScope(YamlNode tree, SchemaCheck check) {
         if (scope == Scope.ALL || !(tree instanceof YamlNode.Mapping mapping)) {
             return Optional.of(tree);
         }
         List<YamlNode.Entry> kept = mapping.entries().stream()
                 .filter(entry -> COREOS_KEYS.contains(entry.key()))
                 .toList();
+        mapping.entries().stream()
+                .filter(entry -> !COREOS_KEYS.contains(entry.key()))
+                .forEach(check::skip);
         return kept.isEmpty() ? Optional.empty() : Optional.of(new YamlNode.Mapping(mapping.at(), kept));
     }
 

@@ -8,6 +8,7 @@ import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Position;
 import io.muster.cloudconfig.report.Quoted;
 import io.muster.cloudconfig.report.Report;
+import io.muster.cloudconfig.rules.SecurityCheck;
 import java.io.StringReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
@@ -120,6 +122,8 @@ final class YamlReader {
                 FindingCode.SECOND_DOCUMENT,
                 "a second document begins here and is ignored",
                 "write one document per file");
+        SecurityCheck.secondDocument(
+                text.lines().skip(second.line() - 1L).collect(Collectors.joining("\n")), second, report);
     }
 
     private YamlNode tree(Node node) {

@@ -11,12 +11,15 @@ import org.junit.jupiter.api.Test;
 
 /// Findings that depend on facts about the machines.
 class DeploymentTest {
+    private static final String PEERS = "discovery: 'http://d.example/t', peer-addr: '$private_ipv4:7001'";
     private static final String TEXT = """
             #cloud-config
             coreos:
               etcd2:
                 discovery: https://discovery.example/0123
                 advertise-client-urls: http://$private_ipv4:2379
+                listen-client-urls: http://0.0.0.0:2379
+                peer-addr: $public_ipv4:2380
               units: [{name: etcd2.service, command: start}]
             """;
 
@@ -42,12 +45,12 @@ class DeploymentTest {
         assertEquals(List.of(), found(TEXT, 3, null));
         assertEquals(
                 List.of("cluster-size"),
-                codes("etcd2: {initial-cluster: 'a=http://h:1,a=http://h:2,b=http://i:1'}", 3));
-        assertEquals(List.of("cluster-size"), codes("etcd: {cluster-active-size: 9}", 3));
-        assertEquals(List.of(), codes("etcd: {cluster-active-size: 2}", 3));
+                codes("etcd2: {name: '%H', initial-cluster: 'a=http://h:1,a=http://h:2,b=http://i:1'}", 3));
+        assertEquals(List.of("cluster-size"), codes("etcd: {cluster-active-size: 9, " + PEERS + "}", 3));
+        assertEquals(List.of(), codes("etcd: {cluster-active-size: 2, " + PEERS + "}", 3));
         assertEquals(
                 List.of("cluster-size", "discovery-token"),
-                codes("etcd2: {discovery: 'https://d.example/new?size=5'}", 3));
+                codes("etcd2: {discovery: 'https://d.example/new?size=5', peer-addr: '$private_ipv4:1'}", 3));
     }
 
     @Test

@@ -194,6 +194,13 @@ record BootRequest(
         }
     }
 
+    /// Why the machine is not set up as the user-data asks, even if every step succeeds.
+    Optional<String> failure() {
+        boolean lacksAddress = findings.stream().anyMatch(finding -> finding.code() == FindingCode.ADDRESS_UNSET);
+        return userDataError.or(
+                () -> lacksAddress ? CloudConfigParser.unsetMemberAddress(data, scope, addresses) : Optional.empty());
+    }
+
     /// The plan for a machine in this state.
     Plan plan(MachineState state) {
         String hostname = options.hostname();

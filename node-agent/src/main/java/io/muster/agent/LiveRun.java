@@ -98,7 +98,7 @@ record LiveRun(TargetSystem target, InstantSource clock, PrintWriter out) {
             record(() -> savedOptions().save(plan));
         }
         Optional<String> ignition = unappliedIgnition(request);
-        BootReport report = planned.completed(run, request.userDataError().or(() -> ignition), clock);
+        BootReport report = planned.completed(run, request.failure().or(() -> ignition), clock);
         save(report);
         if (report.steps().stream().anyMatch(StepReport::unfinished)) {
             new BackgroundRun(target, clock, out).launch(report);

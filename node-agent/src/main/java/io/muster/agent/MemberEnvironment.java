@@ -23,7 +23,7 @@ final class MemberEnvironment {
             EnvironmentFile=-/etc/default/%p
             """;
 
-    private static final String PATHS = "ETCD_(.*_(DIR|FILE)|DISCOVERY_(CERT|KEY|CACERT))";
+    private static final String PATHS = "ETCD_(.*_(DIR|FILE)|(DISCOVERY|JOIN)_(CERT|KEY|CACERT))";
 
     private MemberEnvironment() {}
 

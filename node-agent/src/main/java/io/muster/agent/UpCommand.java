@@ -84,7 +84,8 @@ final class UpCommand implements Callable<Integer> {
         RootMachine target = new RootMachine(root);
         Plan plan = plan(request, target.state());
         out.println("plan: " + plan.summary());
-        Optional<ServerConfig> member = plan.member().isPresent()
+        Optional<String> failure = request.failure();
+        Optional<ServerConfig> member = plan.member().isPresent() && failure.isEmpty()
                 ? Optional.of(configure(plan, plan.member().get(), ports))
                 : Optional.empty();
         Set<String> memberUnits = plan.member().stream()
@@ -92,9 +93,12 @@ final class UpCommand implements Callable<Integer> {
                 .collect(Collectors.toSet());
         BootReport planned = BootReport.running(InstantSource.system()).planned(request, plan);
         PlanRun run = PlanRun.perform(plan, target.running(memberUnits), out::println);
-        BootReport completed = planned.completed(run, request.userDataError(), InstantSource.system());
+        BootReport completed = planned.completed(run, failure, InstantSource.system());
         new BootReportFile(root, TargetSystem.LIVE.workspace()).save(completed);
         run.requireSuccess();
+        if (failure.isPresent()) {
+            throw new CommandFailed(failure.get());
+        }
         if (member.isEmpty()) {
             out.println("there is no member to run: the user-data has no coreos.etcd2 section");
             return 0;

@@ -161,7 +161,9 @@ class ValidateTest {
         try {
             String base = "http://127.0.0.1:" + service.getAddress().getPort();
             Files.writeString(
-                    file, "#cloud-config\ncoreos: {etcd2: {discovery: '%s/0123'}, %s}\n".formatted(base, STARTED));
+                    file,
+                    "#cloud-config\ncoreos: {etcd2: {discovery: '%s/0123', peer-addr: '$private_ipv4:2380'}, %s}\n"
+                            .formatted(base, STARTED));
 
             assertEquals(new Agent(0, "", ""), Agent.run("validate", "--machines=3", file.toString()));
             assertEquals(new Agent(0, "", ""), Agent.run("validate", "--online", "--machines=5", file.toString()));

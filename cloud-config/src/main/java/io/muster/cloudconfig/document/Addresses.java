@@ -56,6 +56,11 @@ public record Addresses(
         return report.build();
     }
 
+    /// Whether a text has a placeholder, and so differs from machine to machine.
+    public static boolean hasPlaceholder(String text) {
+        return PLACEHOLDER.matcher(text).results().anyMatch(hit -> hit.group(1).isEmpty());
+    }
+
     /// Receives a placeholder.
     public interface PlaceholderHandler {
         void take(Matcher placeholder, String line, Position at);
@@ -103,7 +108,10 @@ public record Addresses(
         return variables;
     }
 
-    private @Nullable String address(String name) {
+    /// The address of a placeholder, or null when it is unknown.
+    ///
+    /// @param name one of [#PLACEHOLDERS]
+    public @Nullable String address(String name) {
         return switch (name) {
             case "public_ipv4" -> publicIpv4;
             case "private_ipv4" -> privateIpv4;

@@ -155,6 +155,11 @@ public final class Planner {
             String name = config.hostname() == null ? state.hostname() : config.hostname();
             generated("/etc/hosts", hosts(config, name), "manage_etc_hosts");
         }
+        config.options().forEach((section, options) -> {
+            if (!options.passwords().isEmpty()) {
+                generated(section.passwordFile(), options.passwords(), SECRET, "coreos." + section.key());
+            }
+        });
         ServiceOptions flannel = config.options().get(OptionSection.FLANNEL);
         if (flannel != null && !flannel.values().isEmpty()) {
             String options = flannel.environmentFile();

@@ -40,7 +40,7 @@ public enum FindingCode {
     ORDERING_CYCLE("The units have an ordering cycle. systemd skips one of them."),
     WAITS_FOR_BOOT(
             "A unit waits for the process that starts it. coreos-cloudinit hangs; Muster starts it after the boot."),
-    CONFLICTING_OPTIONS("The member's options are mutually exclusive. The member does not start."),
+    CONFLICTING_OPTIONS("The member's options contradict each other, or one needs another. The member does not start."),
     PORT_CLASH("Two services listen on the same address. The second one does not start."),
     UNSAFE_VALUE("The value breaks its line in the unit file."),
     ESCAPED_VALUE("The value is already escaped, as coreos-cloudinit requires. Muster escapes it again."),
@@ -62,7 +62,15 @@ public enum FindingCode {
     HOST_NAME("The hostname is not valid. systemd changes it."),
     MIME("The MIME message is malformed, truncated or too large. Nothing is applied."),
     MISSING_UNIT(
-            "CoreOS had this unit, and Muster does not ship it. Where it is missing, the boot reports it and continues.");
+            "CoreOS had this unit, and Muster does not ship it. Where it is missing, the boot reports it and continues."),
+    SECURITY_SETTING("A key that looks like a security setting would be ignored. Nothing is applied."),
+    DISCOVERY_SERVICE("The discovery URL is at discovery.etcd.io, which is no longer maintained. It is applied."),
+    SHARED_IDENTITY("Several machines get the same member name or address. Only one becomes a member."),
+    UNREACHABLE_MEMBER(
+            "Peers or clients cannot reach the member at the address that it advertises, or a proxy cannot find"
+                    + " the members."),
+    MEMBER_TLS("The member's TLS options are incomplete or do not fit its URLs. It does not start, or TLS does not work"
+            + " as intended.");
 
     private final String meaning;
 

@@ -1,15 +1,32 @@
 package io.muster.cloudconfig.report;
 
+import java.util.regex.Pattern;
 /// Values of a document in the form that messages show.
+
 public final class Quoted {
     private static final int LONGEST = 60;
 
+    private static final Pattern PASSWORD =
+            Pattern.compile("(?is)((?:(?:join|discovery)[-_]user|password)(?:[:=]|\\s)\\s*+)\\S.*");
+    private static final Pattern LOGIN = Pattern.compile("://[^/@\\s:]*+:[^/@\\s]*+@");
+
     private Quoted() {}
 
+    /// Whether messages must not show the value of this key.
+    public static boolean isPassword(String key) {
+        return key.replace('-', '_').matches("(?s).*(password|(join|discovery)_user)");
+    }
+
     /// The value in quotes. A long value is truncated.
-    public static String of(String value) {
+    public static String of(String text) {
+        String value = withoutPassword(text);
         String shown = value.length() > LONGEST ? value.substring(0, LONGEST) + "…" : value;
         return '"' + oneLine(shown) + '"';
+    }
+
+    /// The text without the password of a URL, or of an option that a typing mistake has made part of it.
+    public static String withoutPassword(String text) {
+        return LOGIN.matcher(PASSWORD.matcher(text).replaceFirst("$1***")).replaceAll("://***@");
     }
 
     /// The text with escaped control characters, so that a message stays on one line.

@@ -1,6 +1,7 @@
 package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.document.YamlNode;
+import io.muster.cloudconfig.schema.EtcdOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -37,6 +38,9 @@ public final class ForeignKeys {
         }
         if (path.isEmpty() && CLOUD_INIT.contains(entry.key())) {
             return Optional.of("it is ignored unless cloud-init provisions the machine");
+        }
+        if (path.matches("coreos\\.etcd2?") && EtcdOptions.isAction(entry.key().replace('-', '_'))) {
+            return Optional.of("this flag only makes etcd print a text and exit, so it is ignored");
         }
         if (IgnoredFileKeys.isFileEntry(path) && IgnoredFileKeys.asksToAppend(entry)) {
             return Optional.of("coreos-cloudinit replaces the file, Muster appends the content once");

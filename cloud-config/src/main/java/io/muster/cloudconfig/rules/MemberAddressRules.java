@@ -5,6 +5,8 @@ import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Quoted;
 import io.muster.cloudconfig.report.Report;
+import io.muster.cloudconfig.schema.EtcdOptions;
+import io.muster.common.etcd.Flag;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,10 +17,18 @@ import java.util.regex.Pattern;
 final class MemberAddressRules {
     /// The options that hold URLs, with their usual ports.
     private static final Map<String, String> URLS = Map.of(
-            "listen_client_urls", "2379",
-            "advertise_client_urls", "2379",
-            "listen_peer_urls", "2380",
-            "initial_advertise_peer_urls", "2380");
+            "listen_client_urls",
+            "2379",
+            "listen_client_http_urls",
+            "2379",
+            "listen_metrics_urls",
+            "2381",
+            "advertise_client_urls",
+            "2379",
+            "listen_peer_urls",
+            "2380",
+            "initial_advertise_peer_urls",
+            "2380");
 
     /// The options of etcd 0.4 that hold one HOST:PORT, with their usual ports.
     private static final Map<String, String> HOST_PORTS =
@@ -43,9 +53,9 @@ final class MemberAddressRules {
     /// @param what completes a sentence about the address
     private record Fault(String what, String remedy) {}
 
-    static void check(Value.Section member, Report.Builder report) {
-        member.values().forEach((option, value) -> {
-            if (!(value instanceof Value.Text text) || text.value().isBlank()) {
+    static void check(DeclaredMember member, Report.Builder report) {
+        member.options().values().forEach((option, value) -> {
+            if (!(value instanceof Value.Text text) || !member.values().containsKey(option)) {
                 return;
             }
             if (option.equals("initial_cluster")) {
@@ -53,8 +63,19 @@ final class MemberAddressRules {
             } else if (URLS.containsKey(option)) {
                 each(option, text, url -> url(url, URLS.getOrDefault(option, "")), report);
             } else if (HOST_PORTS.containsKey(option)) {
-                String port = option.contains("bind") ? "" : HOST_PORTS.getOrDefault(option, "");
-                each(option, text, hostPort -> hostPort(hostPort, "", port), report);
+                String port = EtcdOptions.flagOf(option, member.mayBeV04())
+                                .orElseThrow()
+                                .kind()
+                                .equals(new Flag.Kind.Address(true))
+                        ? ""
+                        : HOST_PORTS.getOrDefault(option, "");
+                each(
+                        option,
+                        text,
+                        hostPort -> hostPort.startsWith(":")
+                                ? Optional.of(new Fault("has no host", "write HOST" + hostPort))
+                                : hostPort(hostPort, "", port),
+                        report);
             }
         });
     }
@@ -79,7 +100,7 @@ final class MemberAddressRules {
                         "%s has %s, which %s: the member will not start"
                                 .formatted(
                                         option, Quoted.of(address), fault.get().what()),
-                        fault.get().remedy());
+                        Quoted.withoutPassword(fault.get().remedy()));
             }
             start += part.length() + 1;
         }
@@ -102,6 +123,9 @@ final class MemberAddressRules {
         }
         if (url.matches("(?s).*\\s.*") || !parts.matches()) {
             return Optional.of(new Fault("contains white space", "separate addresses by commas only"));
+        }
+        if (url.matches("unixs?://.+")) {
+            return Optional.empty();
         }
         if (parts.group("scheme") == null) {
             return Optional.of(new Fault("does not begin with http:// or https://", "write http://" + url));

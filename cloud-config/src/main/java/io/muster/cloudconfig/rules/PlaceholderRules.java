@@ -64,7 +64,7 @@ public final class PlaceholderRules {
     /// are skipped, because they may hold any character.
     public static void check(Value.Section options, Report.Builder report) {
         options.values().forEach((key, value) -> {
-            if (value instanceof Value.Text text && !key.endsWith("password")) {
+            if (value instanceof Value.Text text && !Quoted.isPassword(key)) {
                 Matcher meant = MEANT.matcher(text.value());
                 int findings = 0;
                 while (findings < MAX_FINDINGS && meant.find()) {

@@ -59,6 +59,7 @@ final class PortRules {
         coreos.section(OptionSection.ETCD2.key()).ifPresent(member -> {
             rules.urls(member, "listen_client_urls");
             rules.urls(member, "listen_peer_urls");
+            rules.urls(member, "listen_metrics_urls");
         });
         PortRules others = first && second ? rules : new PortRules(report);
         coreos.section(OptionSection.ETCD.key()).ifPresent(member -> {

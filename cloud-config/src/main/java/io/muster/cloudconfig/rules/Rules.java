@@ -15,6 +15,7 @@ public final class Rules {
         AccountRules.check(document, report);
         CredentialRules.check(document, report);
         FileRules.check(document.sections("write_files"), report);
+        MemberRules.check(document, deployment, report);
         document.section("coreos").ifPresent(coreos -> {
             UnitRules.check(coreos, report);
             CommandLineRules.check(coreos, report);
@@ -25,7 +26,7 @@ public final class Rules {
             MissingUnitRules.check(document, coreos.sections("units"), report);
             coreos.section("update").ifPresent(update -> PlaceholderRules.check(update, report));
             for (OptionSection section : OptionSection.values()) {
-                coreos.section(section.key()).ifPresent(options -> options(section, options, deployment, report));
+                coreos.section(section.key()).ifPresent(options -> options(section, options, report));
             }
             coreos.section("oem")
                     .filter(oem -> oem.text("id").isEmpty())
@@ -37,17 +38,10 @@ public final class Rules {
         });
     }
 
-    private static void options(
-            OptionSection section, Value.Section options, Deployment deployment, Report.Builder report) {
+    private static void options(OptionSection section, Value.Section options, Report.Builder report) {
         PlaceholderRules.check(options, report);
-        switch (section) {
-            case ETCD, ETCD2 -> {
-                OptionRules.check(options, report);
-                MemberRules.check(options, report);
-                ClusterSizeRules.check(options, deployment, report);
-            }
-            case FLEET, LOCKSMITH -> OptionRules.check(options, report);
-            case FLANNEL -> {}
+        if (section != OptionSection.FLANNEL) {
+            OptionRules.check(options, report);
         }
     }
 }

@@ -29,6 +29,7 @@ public final class SchemaCheck {
     private static final int MAX_GUESSES = 100;
 
     private final Report.Builder report;
+    private final SecurityCheck security = new SecurityCheck();
     private boolean forIgnition;
     private int guesses;
 
@@ -38,6 +39,17 @@ public final class SchemaCheck {
 
     /// The document as a section, or an empty section when it is not a mapping.
     public Value.Section document(YamlNode tree) {
+        Value.Section document = top(tree);
+        security.report(report);
+        return document;
+    }
+
+    /// Notes a top-level key that is left to cloud-init. Call it before [#document].
+    public void skip(YamlNode.Entry entry) {
+        security.unknown(entry, "");
+    }
+
+    private Value.Section top(YamlNode tree) {
         IgnitionKeys.find(tree).ifPresent(key -> {
             forIgnition = true;
             report.warning(key.at(), FindingCode.OTHER_FORMAT, IgnitionKeys.sentence(key), IgnitionKeys.REMEDY);
@@ -78,23 +90,26 @@ public final class SchemaCheck {
 
     private Value.Section section(YamlNode.Mapping mapping, KeyType.Section shape, String path) {
         Map<String, Value> values = new LinkedHashMap<>();
-        Map<String, Position> seen = new LinkedHashMap<>();
+        Map<String, YamlNode.Entry> seen = new LinkedHashMap<>();
         for (YamlNode.Entry entry : mapping.entries()) {
             String name = entry.key().replace('-', '_');
             SchemaKey key = shape.keys().get(name);
             if (key == null) {
                 unknown(entry, shape, path);
+                security.unknown(entry, path);
                 if (ForeignKeys.restrictsSudo(entry, path)) {
                     values.put(ForeignKeys.RESTRICTS_SUDO, new Value.Flag(entry.at(), true));
                 }
                 continue;
             }
-            Position first = entry.merged() ? null : seen.putIfAbsent(name, entry.at());
+            YamlNode.Entry first = entry.merged() ? null : seen.putIfAbsent(name, entry);
             if (first != null) {
+                security.replaced(first, entry, path, report);
                 report.warning(
                         entry.at(),
                         FindingCode.DUPLICATE_KEY,
-                        "%s is set again, first in line %d".formatted(shown(path, entry.key()), first.line()),
+                        "%s is set again, first in line %d"
+                                .formatted(shown(path, entry.key()), first.at().line()),
                         isJoined(key) ? "both are used: join them" : "this one is used: remove the other");
             }
             if (key.deprecation() != null) {
@@ -110,7 +125,10 @@ public final class SchemaCheck {
                                 .formatted(name, key.deprecation().original()));
             }
             value(entry.value(), key.shape(), shown(path, entry.key()), entry.at())
-                    .ifPresent(value -> values.merge(name, value, Value::joined));
+                    .ifPresent(value -> {
+                        security.used(entry);
+                        values.merge(name, value, Value::joined);
+                    });
         }
         if (IgnoredFileKeys.isFileEntry(path) && IgnoredFileKeys.mustKeepContent(mapping, values.keySet())) {
             values.put(IgnoredFileKeys.APPEND, new Value.Flag(mapping.at(), true));
@@ -137,7 +155,7 @@ public final class SchemaCheck {
                 FindingCode.UNKNOWN_KEY,
                 "unknown key %s%s".formatted(Quoted.of(entry.key()), path.isEmpty() ? "" : " in " + path),
                 remedy,
-                "unrecognized key \"%s\"".formatted(entry.original()));
+                "unrecognized key \"%s\"".formatted(Quoted.withoutPassword(entry.original())));
         home.ifPresent(place -> report.info(
                 entry.at(),
                 FindingCode.MISPLACED_KEY,
@@ -176,6 +194,7 @@ public final class SchemaCheck {
                                 : Optional.empty();
                 };
         if (fits.isEmpty()) {
+            security.wrongType(tree, path, at);
             report.warning(
                     at,
                     FindingCode.WRONG_TYPE,

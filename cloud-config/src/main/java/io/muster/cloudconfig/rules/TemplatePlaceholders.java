@@ -43,17 +43,22 @@ public final class TemplatePlaceholders {
         if (path.endsWith(".content")) {
             return true;
         }
+        boolean secret = Quoted.isPassword(path);
         if (scalar.style() == Style.PLAIN) {
             Typo.inValue(scalar.value())
                     .ifPresent(slip -> report.warning(
                             scalar.at(),
                             FindingCode.TYPOGRAPHY,
-                            "%s is %s, and %s".formatted(path, Quoted.of(scalar.value()), slip.sentence()),
+                            "%s is %s, and %s"
+                                    .formatted(
+                                            path, secret ? "a password" : Quoted.of(scalar.value()), slip.sentence()),
                             slip.remedy()));
         }
         find(scalar.value()).ifPresent(found -> {
             Position at = scalar.source().at(scalar.value(), found.start());
-            if (PlaceholderRules.isMeant(found.group())) {
+            if (secret) {
+                report.warning(at, FindingCode.UNFILLED_TEMPLATE, unfilled(path, "***"), "fill it in");
+            } else if (PlaceholderRules.isMeant(found.group())) {
                 PlaceholderRules.warn(at, path, found.group(), report);
             } else {
                 report.warning(at, FindingCode.UNFILLED_TEMPLATE, unfilled(path, found.group()), "fill it in");

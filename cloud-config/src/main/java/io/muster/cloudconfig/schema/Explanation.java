@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The explanation of a key or of the code of a finding.
 public final class Explanation {
-    /// The width of the column of names: the longest name and some space.
+    /// The width of the column of names: nearly every name and some space.
     private static final int COLUMN = 34;
 
     private Explanation() {}
@@ -88,7 +88,10 @@ public final class Explanation {
         }
         OptionSection section = section(names);
         if (section != null && names.size() == 3) {
-            lines.add("  becomes %s in %s".formatted(section.variable(key.name()), section.file()));
+            lines.add("  becomes %s in %s"
+                    .formatted(
+                            section.variable(key.name()),
+                            section.isPassword(key.name()) ? section.passwordFile() : section.file()));
         }
         if (key.deprecation() != null) {
             lines.add("  deprecated: " + key.deprecation().why());

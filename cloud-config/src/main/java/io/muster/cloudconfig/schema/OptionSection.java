@@ -1,5 +1,6 @@
 package io.muster.cloudconfig.schema;
 
+import io.muster.common.etcd.Flag;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -8,13 +9,16 @@ import java.util.Locale;
 public enum OptionSection {
     /// etcd 0.4. Options of etcd2 are still passed on.
     ETCD("etcd", "etcd.service", "ETCD_", "etcd 0.4 member configuration"),
-    ETCD2("etcd2", "etcd2.service", "ETCD_", "etcd 2 member configuration"),
+    ETCD2("etcd2", "etcd2.service", "ETCD_", "member configuration: the flags of etcd"),
     FLEET("fleet", "fleet.service", "FLEET_", "fleet, the cluster-wide unit scheduler"),
     LOCKSMITH("locksmith", "locksmithd.service", "LOCKSMITHD_", "locksmith, which coordinates reboots after updates"),
     FLANNEL("flannel", "flanneld.service", "FLANNELD_", "flannel, the container overlay network");
 
     /// The name of the generated drop-in below `UNIT.d`.
     public static final String DROP_IN = "20-cloudinit.conf";
+
+    /// The name of the [#passwordFile] beside it.
+    public static final String PASSWORDS = "20-cloudinit.env";
 
     private final String key;
     private final String unit;
@@ -33,6 +37,24 @@ public enum OptionSection {
     /// @param path from the top of the document
     public static boolean holds(String path) {
         return Arrays.stream(values()).anyMatch(section -> path.startsWith("coreos." + section.key + "."));
+    }
+
+    /// Whether this section configures the member.
+    public boolean isMember() {
+        return this == ETCD || this == ETCD2;
+    }
+
+    /// Whether the value of an option is a password that goes to [#passwordFile].
+    public boolean isPassword(String option) {
+        return isMember()
+                && EtcdOptions.flagOf(option, false)
+                        .filter(flag -> flag.kind() instanceof Flag.Kind.Secret)
+                        .isPresent();
+    }
+
+    /// The environment file with the member's passwords, which only root can read.
+    public String passwordFile() {
+        return "/run/systemd/system/" + unit + ".d/" + PASSWORDS;
     }
 
     /// The key below `coreos`.

@@ -10,8 +10,8 @@ import java.util.List;
 
 /// The options of each `OptionSection`, in the order of coreos-cloudinit 1.14.0 (`config/*.go`).
 final class OptionTables {
-    private static final List<SchemaKey> ETCD = EtcdOptions.etcd();
-    private static final List<SchemaKey> ETCD2 = EtcdOptions.etcd2();
+    private static final List<SchemaKey> ETCD = EtcdOptions.of(OptionSection.ETCD);
+    private static final List<SchemaKey> ETCD2 = EtcdOptions.of(OptionSection.ETCD2);
     private static final List<SchemaKey> FLEET = fleet();
     private static final List<SchemaKey> LOCKSMITH = locksmith();
     private static final List<SchemaKey> FLANNEL = flannel();

@@ -6,10 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The options of one section below `coreos`, as text, in the order of the section's table.
 ///
-/// Empty text, false and 0 count as not set, as in coreos-cloudinit.
+/// Empty text counts as not set.
 public record ServiceOptions(OptionSection section, Map<String, String> values) {
     public ServiceOptions {
         SequencedMap<String, String> ordered = new LinkedHashMap<>();
@@ -37,13 +38,32 @@ public record ServiceOptions(OptionSection section, Map<String, String> values) 
         return variables;
     }
 
-    /// The text of the service's drop-in: one `Environment=` line for each option.
+    /// The text of the service's drop-in: one `Environment=` line for each option, except the member's passwords.
+    /// Any user can read such lines with `systemctl show`.
     ///
     /// Quotes, backslashes and line breaks in a value are escaped. Unescaped ones would break the unit.
     public String dropIn() {
-        return variables().entrySet().stream()
-                .map(variable -> "Environment=\"%s=%s\"\n".formatted(variable.getKey(), escaped(variable.getValue())))
-                .collect(Collectors.joining("", "[Service]\n", ""));
+        return lines("Environment=\"%s=%s\"\n", false)
+                .collect(Collectors.joining(
+                        "",
+                        "[Service]\n",
+                        passwords().isEmpty() ? "" : "EnvironmentFile=" + section.passwordFile() + "\n"));
+    }
+
+    /// The text of [OptionSection#passwordFile]; empty without passwords.
+    public String passwords() {
+        return lines("%s=\"%s\"\n", true).collect(Collectors.joining());
+    }
+
+    private Stream<String> lines(String form, boolean secret) {
+        return values.entrySet().stream()
+                .filter(option -> isSecret(option.getKey(), option.getValue()) == secret)
+                .map(option -> form.formatted(section.variable(option.getKey()), escaped(option.getValue())));
+    }
+
+    private boolean isSecret(String option, String value) {
+        return section.isPassword(option)
+                || ((option.equals("discovery_proxy") || option.equals("join")) && value.contains("@"));
     }
 
     /// The text of the service's environment file, without a last line break, as flannel expects it.

@@ -12,7 +12,7 @@ class ExplanationTest {
     void anOptionTellsItsTypeMeaningAndVariable() {
         assertEquals(new Answer.Known("""
                         coreos.etcd2.discovery: text
-                          discovery URL, including the token, to bootstrap the cluster
+                          discovery URL, including the token, to bootstrap a new cluster
                           becomes ETCD_DISCOVERY in /run/systemd/system/etcd2.service.d/20-cloudinit.conf
                         """), Explanation.of("coreos.etcd2.discovery"));
     }

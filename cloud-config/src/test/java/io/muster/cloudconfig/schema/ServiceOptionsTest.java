@@ -2,20 +2,23 @@ package io.muster.cloudconfig.schema;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.etcd.EtcdFlags;
+import io.muster.common.etcd.Flag;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ServiceOptionsTest {
-    /// For etcd2 and fleet, our own follow.
+    /// For fleet, our own follow.
     @Test
     void everySectionHasTheOriginalsNumberOfOptions() {
         assertEquals(
-                List.of(49, 41 + 4, 17 + 7, 9, 11),
+                List.of(17 + 7, 9, 11),
                 List.of(
-                        OptionSection.ETCD.options().size(),
-                        OptionSection.ETCD2.options().size(),
                         OptionSection.FLEET.options().size(),
                         OptionSection.LOCKSMITH.options().size(),
                         OptionSection.FLANNEL.options().size()));
@@ -32,6 +35,20 @@ class ServiceOptionsTest {
                 Environment="ETCD_DATA_DIR=/x\\ny"
                 Environment="ETCD_NAME=a \\"b\\""
                 """, options.dropIn());
+    }
+
+    @Test
+    void everyFlagOfTheMemberIsAnOptionUnlessItOnlyPrints() {
+        Set<String> variables = OptionSection.ETCD2.options().stream()
+                .map(OptionSection.ETCD2::variable)
+                .collect(Collectors.toSet());
+        assertEquals(
+                List.of("check-config", "version", "test.coverprofile", "test.outputdir"),
+                EtcdFlags.ALL.stream()
+                        .filter(flag -> !variables.contains(flag.variable()))
+                        .map(Flag::name)
+                        .toList());
+        assertTrue(OptionSection.ETCD.options().containsAll(OptionSection.ETCD2.options()));
     }
 
     @Test

@@ -33,11 +33,32 @@ public record ConfigDrive(Path folder) implements Datasource {
         Path file = latest().resolve("meta_data.json");
         String text = text(tryRead(file));
         if (text.isEmpty()) {
-            return new Metadata(null, List.of(), Addresses.NONE, networkData());
+            return new Metadata(null, List.of(), addresses(), networkData());
         }
         JsonNode data = Json.object(text, file.toString());
         List<String> keys = Json.strings(data.path("public_keys"));
-        return new Metadata(Json.string(data, "hostname"), keys, Addresses.NONE, network(data));
+        return new Metadata(Json.string(data, "hostname"), keys, addresses(), network(data));
+    }
+
+    /// The addresses, which only the drive's EC2 metadata has. It is optional, so a damaged file gives none.
+    private Addresses addresses() throws InterruptedException {
+        for (String version : List.of("latest", "2009-04-04")) {
+            Path file = folder.resolve("ec2").resolve(version).resolve("meta-data.json");
+            if (Files.exists(file)) {
+                try {
+                    JsonNode data = Json.object(text(tryRead(file)), file.toString());
+                    return new Addresses(
+                            ipv4(Json.string(data, "public-ipv4")), ipv4(Json.string(data, "local-ipv4")), null, null);
+                } catch (FetchFailed _) {
+                    return Addresses.NONE;
+                }
+            }
+        }
+        return Addresses.NONE;
+    }
+
+    private static @Nullable String ipv4(@Nullable String text) {
+        return text != null && Ip.isV4(text) ? Ip.normal(text) : null;
     }
 
     /// The instance ID, which cloud-init also uses.

@@ -3,6 +3,7 @@ package io.muster.agent.machine;
 import io.muster.cloudconfig.document.Bytes;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Step;
+import io.muster.cloudconfig.schema.OptionSection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,10 +42,12 @@ public record SavedOptions(Root root, String workspace) {
         List<Step> steps = new ArrayList<>();
         for (String name : saved()) {
             if (root.read(RUNTIME + name).isEmpty()) {
-                steps.add(new Step.PlaceDropIn(
-                        RUNTIME + name,
-                        root.read(copy(name)).orElse(""),
-                        "the last applied options, from " + copy(name)));
+                String text = root.read(copy(name)).orElse("");
+                String reason = "the last applied options, from " + copy(name);
+                steps.add(
+                        isPasswords(name)
+                                ? new Step.WriteFile(RUNTIME + name, Bytes.of(text), 0600, null, reason)
+                                : new Step.PlaceDropIn(RUNTIME + name, text, reason));
             }
         }
         if (!steps.isEmpty()) {
@@ -56,7 +59,7 @@ public record SavedOptions(Root root, String workspace) {
     private static Set<String> dropIns(Plan plan) {
         return plan.files().keySet().stream()
                 .filter(path -> FOLDERS.stream().anyMatch(folder -> path.startsWith(RUNTIME + folder)))
-                .filter(path -> path.endsWith(".conf"))
+                .filter(path -> path.endsWith(".conf") || isPasswords(path))
                 .map(path -> path.substring(RUNTIME.length()))
                 .collect(Collectors.toSet());
     }
@@ -64,12 +67,20 @@ public record SavedOptions(Root root, String workspace) {
     private List<String> saved() throws IOException {
         List<String> names = new ArrayList<>();
         for (String folder : FOLDERS) {
+            if (root.read(copy(folder + OptionSection.PASSWORDS)).isPresent()) {
+                names.add(folder + OptionSection.PASSWORDS);
+            }
             root.files(copy(folder)).forEach(file -> names.add(folder + file));
         }
         return names;
     }
 
+    private static boolean isPasswords(String name) {
+        return name.endsWith("/" + OptionSection.PASSWORDS);
+    }
+
+    // Earlier releases restore every file beside a drop-in's copy with mode 0644.
     private String copy(String name) {
-        return workspace + "/options/" + name;
+        return workspace + (isPasswords(name) ? "/options/passwords/" : "/options/") + name;
     }
 }

@@ -251,7 +251,9 @@ final class FlagValues {
                         .ifPresentOrElse(
                                 reason -> faults.add("invalid value \"" + value + "\" for " + variable + ": " + reason),
                                 () -> notices.add("recognized and used environment variable " + variable + "="
-                                        + (flag.kind() instanceof Kind.Secret ? "***" : value)));
+                                        + (flag.kind() instanceof Kind.Secret
+                                                ? "***"
+                                                : value.replaceFirst("//[^/@]*@", "//***@"))));
             }
         });
     }
