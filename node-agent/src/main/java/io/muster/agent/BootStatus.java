@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import io.muster.agent.machine.Health;
+import io.muster.agent.machine.LeaveRecord;
 import io.muster.agent.machine.StepFailed;
 import io.muster.agent.machine.UnitHealth;
 import io.muster.cloudconfig.plan.Step;
@@ -59,6 +60,7 @@ record BootStatus(TargetSystem target, boolean live) {
         try {
             for (Step.CommandUnit command : sent.values()) {
                 if (command.command() != UnitCommand.STOP
+                        && !leave().hasStopped(command.unit())
                         && units().of(command, new Health.Good()) instanceof Health.Bad(String why)) {
                     throw new CommandFailed(why);
                 }
@@ -129,6 +131,11 @@ record BootStatus(TargetSystem target, boolean live) {
             Health recorded = step.unsuccessful() ? new Health.Bad(step.problem()) : new Health.Good();
             Optional<Step.CommandUnit> command = step.unitCommand();
             Optional<String> enabled = step.enabledUnit();
+            if (leave().hasStopped(command.map(Step.CommandUnit::unit)
+                    .or(() -> enabled)
+                    .orElse(""))) {
+                continue;
+            }
             if (live && command.isPresent()) {
                 if (seen.add(command.get().unit())
                         && !step.is(StepReport.Result.QUEUED)
@@ -171,6 +178,10 @@ record BootStatus(TargetSystem target, boolean live) {
             checks.add(new Health.Bad("the run was interrupted; repeat it, or run systemctl restart muster-boot"));
         }
         return checks;
+    }
+
+    private LeaveRecord leave() throws IOException {
+        return new LeaveRecord(target.disk());
     }
 
     private UnitHealth units() {

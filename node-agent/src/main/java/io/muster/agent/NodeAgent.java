@@ -28,6 +28,8 @@ import picocli.CommandLine.ParameterException;
             ApplyCommand.class,
             BootCommand.class,
             StatusCommand.class,
+            JoinCommand.class,
+            LeaveCommand.class,
             ReportCommand.class,
             ResumeCommand.class,
             UpCommand.class

@@ -198,6 +198,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> checkLeave(long id) {
+        return parts.members.checkLeave(id);
+    }
+
+    @Override
     public int targetSize() {
         return cluster().plan().target(parts.members.initialSize());
     }

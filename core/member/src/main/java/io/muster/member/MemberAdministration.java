@@ -32,6 +32,9 @@ public interface MemberAdministration extends MemberStatus {
     /// removed, it closes a vacancy if there is one. Completes like [#change(MemberChange)].
     CompletableFuture<CommandOutcome> leave(long id);
 
+    /// The outcome that [#leave] would have now for a present member. Changes nothing.
+    CompletableFuture<CommandOutcome> checkLeave(long id);
+
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);
 

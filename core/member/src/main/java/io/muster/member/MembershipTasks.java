@@ -125,6 +125,14 @@ final class MembershipTasks {
         return clients.onceCaughtUp(() -> propose(change, reconfigCheck != ReconfigCheck.NONE), failure -> failure);
     }
 
+    /// See [MemberAdministration#checkLeave].
+    CompletableFuture<CommandOutcome> checkLeave(long id) {
+        return ifSafe(
+                new MemberChange.Remove(id),
+                true,
+                _ -> CompletableFuture.completedFuture(new MembershipOutcome(MemberVerdict.DONE, store.index())));
+    }
+
     /// See [MemberAdministration#leave].
     CompletableFuture<CommandOutcome> leave(long id) {
         Proposal leaving = removal -> keyspace.propose(

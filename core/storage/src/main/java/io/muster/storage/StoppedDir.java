@@ -3,7 +3,9 @@ package io.muster.storage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileOwnerAttributeView;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -163,12 +165,7 @@ public final class StoppedDir implements AutoCloseable {
         setAside(List.of(member, dataDir.resolve("muster"), dataDir.resolve("proxy")), dataDir.resolve(backupName(now)))
                 .ifPresent(backups::add);
         if (walDir != null) {
-            List<Path> old = list(walDir).stream()
-                    .filter(file -> file.getFileName()
-                            .toString()
-                            .matches("muster|[-\\p{XDigit}]{16,}\\.(log|wal|closed-at-\\d+)"))
-                    .toList();
-            setAside(old, walDir.resolve(backupName(now))).ifPresent(backups::add);
+            setAside(logFiles(walDir), walDir.resolve(backupName(now))).ifPresent(backups::add);
             for (Path file : list(MemberDir.in(made).resolve("wal"))) {
                 DataDir.force(Files.move(file, walDir.resolve(file.getFileName())));
             }
@@ -180,6 +177,39 @@ public final class StoppedDir implements AutoCloseable {
         }
         new MemberDir.Move(MemberDir.in(made), member).perform();
         return backups;
+    }
+
+    /// Moves a removed member into a backup directory, so that a new one can start. Root may call this for any user.
+    ///
+    /// @return the directories that hold its files
+    public static List<Path> retire(Path dataDir, @Nullable Path walDir, Instant now) throws IOException {
+        List<Path> backups = new ArrayList<>();
+        Path lock = TakenOverDir.home(dataDir).resolve("lock");
+        boolean hadLock = Files.exists(lock);
+        try (StoppedDir stopped = new StoppedDir(dataDir)) {
+            if (!hadLock) {
+                Files.delete(lock);
+            }
+            stopped.requireReplaceable(walDir, "move the directory away");
+            // The member goes last, so that an interruption leaves it refusing to start.
+            if (walDir != null && Files.exists(walDir)) {
+                setAside(logFiles(walDir), walDir.resolve(backupName(now))).ifPresent(backups::add);
+            }
+            setAside(List.of(MemberDir.in(dataDir), dataDir.resolve("muster")), dataDir.resolve(backupName(now)))
+                    .ifPresent(backups::addFirst);
+        }
+        for (Path backup : backups) {
+            Files.getFileAttributeView(backup, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                    .setOwner(Files.getOwner(backup.resolveSibling(".")));
+        }
+        return backups;
+    }
+
+    private static List<Path> logFiles(Path walDir) throws IOException {
+        return list(walDir).stream()
+                .filter(file ->
+                        file.getFileName().toString().matches("muster|[-\\p{XDigit}]{16,}\\.(log|wal|closed-at-\\d+)"))
+                .toList();
     }
 
     /// Fails where [#replace] would, before any work is done for it.

@@ -91,6 +91,18 @@ final class Systemctl {
                 "", List.of("systemctl", "--no-ask-password", "--job-mode=replace", command.toString(), "--", unit));
     }
 
+    /// Stops a unit unless it is down, and checks that it is.
+    void stop(String unit) throws IOException, StepFailed {
+        UnitState before = state(unit);
+        if (before.isUp() || before.hasJob()) {
+            Result stopped = command(UnitCommand.STOP, unit);
+            if (state(unit).isUp()) {
+                throw new StepFailed(
+                        "%s has not stopped: %s; see systemctl status %s".formatted(unit, stopped.output(), unit));
+            }
+        }
+    }
+
     /// Creates the job of a command and returns at once.
     Result enqueue(UnitCommand command, String unit) throws IOException {
         return host.run(

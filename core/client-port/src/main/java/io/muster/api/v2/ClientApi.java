@@ -182,6 +182,7 @@ public final class ClientApi implements AutoCloseable {
         }
         new MembersApi(member, syntax, emulation, clock).addTo(routes);
         new JoinApi(member, () -> v2.isOpen() || servesV3.getAsBoolean()).addTo(routes);
+        new LeaveApi(member, () -> v2.isOpen() || servesV3.getAsBoolean()).addTo(routes);
         new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);

@@ -237,6 +237,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> checkLeave(long id) {
+        throw new UnsupportedOperationException("only a member of a Raft group checks its quorum");
+    }
+
+    @Override
     public CompletableFuture<CommandOutcome> leave(long id) {
         return change(new MemberChange.Remove(id));
     }

@@ -51,6 +51,8 @@ final class JoinClient implements AutoCloseable {
         final boolean noPlace;
 
         final String reason;
+        /// Whether the credentials are missing or wrong.
+        final boolean denied;
 
         Declined(String endpoint, String reason, int status) {
             super(endpoint + ": " + reason.replaceAll("\\p{Cc}", " "), null, false, false);
@@ -58,6 +60,7 @@ final class JoinClient implements AutoCloseable {
             this.conflict = status == 409;
             this.noPlace = status == JoinProtocol.NO_PLACE;
             this.reason = reason.replaceAll("\\p{Cc}", " ");
+            this.denied = status == 401;
         }
     }
 
@@ -103,7 +106,7 @@ final class JoinClient implements AutoCloseable {
         http.close();
     }
 
-    private <T extends Record> T post(String endpoint, String path, Record message, Class<T> type, Duration timeout)
+    <T extends Record> T post(String endpoint, String path, Record message, Class<T> type, Duration timeout)
             throws Declined, InterruptedException {
         WebRequest request =
                 WebRequest.of("POST", URI.create(endpoint + path), "application/json", JoinProtocol.write(message));

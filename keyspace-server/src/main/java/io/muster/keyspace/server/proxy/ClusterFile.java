@@ -38,6 +38,13 @@ public final class ClusterFile {
         return Files.isDirectory(dataDir.resolve("proxy"));
     }
 
+    /// The peer URLs that a proxy or a standby has saved, if any. Changes nothing.
+    public static List<String> peek(Path dataDir) throws IOException {
+        return new ClusterFile(dataDir.resolve(isProxy(dataDir) ? "proxy" : "standby"))
+                .read()
+                .orElse(List.of());
+    }
+
     /// Fails as [#read] does, without changing the directory.
     public static void check(Path dataDir) throws IOException {
         var _ = new ClusterFile(dataDir.resolve("proxy")).read();

@@ -1,0 +1,172 @@
+package io.muster.api.v2;
+
+import io.javalin.http.Context;
+import io.muster.common.admission.Audience;
+import io.muster.common.admission.Body;
+import io.muster.http.server.Exchange;
+import io.muster.http.server.Routes;
+import io.muster.keyspace.CommandOutcome;
+import io.muster.keyspace.ErrorCode;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.Keyspace;
+import io.muster.keyspace.MembershipOutcome;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.membership.MemberVerdict;
+import io.muster.keyspace.reboot.LockOutcome;
+import io.muster.keyspace.reboot.RebootLock;
+import io.muster.keyspace.reboot.Reboots;
+import io.muster.member.MemberView;
+import io.muster.member.cluster.JoinProtocol;
+import io.muster.member.cluster.LeaveProtocol;
+import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
+import io.muster.member.cluster.LeaveProtocol.Roster;
+import io.muster.member.cluster.LeaveProtocol.RosterQuery;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+/// The routes of [LeaveProtocol]. They need the same permission as `/v2/members`.
+///
+/// @param open whether this member serves any API that changes members
+record LeaveApi(MemberView member, BooleanSupplier open) {
+    private static final String NO_QUORUM = "it has no quorum; start the other members";
+
+    private interface Step {
+        void take(AdminChange admin, byte[] body) throws IOException, LeaveRefusal;
+    }
+
+    private static final class LeaveRefusal extends Exception {
+        private static final long serialVersionUID = 1;
+
+        final int status;
+
+        LeaveRefusal(int status, String message) {
+            super(message, null, false, false);
+            this.status = status;
+        }
+    }
+
+    void addTo(Routes routes) {
+        add(
+                routes,
+                LeaveProtocol.ROSTER,
+                (_, body) -> confirm(JoinProtocol.read(body, RosterQuery.class).clusterId()));
+        add(routes, LeaveProtocol.LEAVE, (admin, body) -> leave(admin, JoinProtocol.read(body, LeaveOrder.class)));
+    }
+
+    private void add(Routes routes, String path, Step step) {
+        routes.serve(path, "POST", Audience.ADMIN, Body.JSON, context -> {
+            byte[] body = context.bodyAsBytes();
+            var admin = new AdminChange(member, Exchange.of(context));
+            context.future(() ->
+                    CompletableFuture.runAsync(() -> respond(context, step, admin, body), Thread::startVirtualThread));
+        });
+    }
+
+    private void respond(Context context, Step step, AdminChange admin, byte[] body) {
+        if (!open.getAsBoolean()) {
+            Routes.message(context, 403, "it serves neither API; start it with --enable-v2=true or --enable-v3=true");
+            return;
+        }
+        try {
+            step.take(admin, body);
+            var roster = new Roster(member.clusterId(), member.members(), member.voters(), member.targetSize());
+            context.status(200).contentType(Routes.JSON).result(JoinProtocol.write(roster));
+        } catch (LeaveRefusal e) {
+            Routes.message(context, e.status, String.valueOf(e.getMessage()));
+        } catch (IOException _) {
+            Routes.message(context, 400, "the body is malformed; use node-agent leave");
+        }
+    }
+
+    private void confirm(long clusterId) throws LeaveRefusal {
+        if (clusterId != 0 && clusterId != member.clusterId()) {
+            throw new LeaveRefusal(
+                    400,
+                    "it belongs to cluster " + Long.toHexString(member.clusterId()) + ", not to "
+                            + Long.toHexString(clusterId) + "; name a client URL of that cluster");
+        }
+        if (member.keyspace().barrier().join().isPresent()) {
+            throw new LeaveRefusal(503, NO_QUORUM);
+        }
+    }
+
+    private void leave(AdminChange admin, LeaveOrder order) throws LeaveRefusal {
+        long id = order.id();
+        confirm(order.clusterId());
+        Optional<MemberInfo> present =
+                member.members().stream().filter(each -> each.id() == id).findFirst();
+        if (present.isPresent() || !member.wasRemoved(id)) {
+            if (order.machine().isEmpty() && (id == member.id() || member.isConnected(id))) {
+                throw new LeaveRefusal(
+                        409,
+                        "member " + Long.toHexString(id)
+                                + " is running; run node-agent leave on its machine, or stop it first");
+            }
+            require(admin.propose(() -> member.checkLeave(id)).join(), id);
+        } else {
+            require(
+                    admin.propose(() -> CompletableFuture.completedFuture(new MembershipOutcome(MemberVerdict.DONE, 0)))
+                            .join(),
+                    id);
+        }
+        if (order.dryRun()) {
+            return;
+        }
+        // Before the removal, after which this member may be unable to write.
+        releaseRebootLocks(present.orElse(new MemberInfo(id, "", List.of(), List.of())), order.machine());
+        if (id == member.id()) {
+            handOver();
+        }
+        require(admin.propose(() -> member.leave(id)).join(), id);
+    }
+
+    private void releaseRebootLocks(MemberInfo leaving, String machine) throws LeaveRefusal {
+        Keyspace keyspace = member.keyspace();
+        for (Reboots.Slot slot : Reboots.of(member::look).slots()) {
+            if ((slot.isOf(leaving) || slot.holder().equals(machine))
+                    && new RebootLock(keyspace::submit, keyspace::get, slot.group())
+                                    .release(slot.holder())
+                                    .join()
+                            instanceof LockOutcome.Refused refused
+                    && refused.reason() == LockOutcome.Reason.UNAVAILABLE) {
+                throw new LeaveRefusal(503, "cannot release the reboot lock of " + slot.holder());
+            }
+        }
+    }
+
+    // If this fails, the leader tries again once it has applied its removal.
+    private void handOver() {
+        for (long voter : member.voters()) {
+            if (member.status().leaderId() == member.id()
+                    && voter != member.id()
+                    && member.isConnected(voter)
+                    && member.handOver(voter).join()) {
+                return;
+            }
+        }
+    }
+
+    private void require(CommandOutcome outcome, long id) throws LeaveRefusal {
+        if (outcome instanceof Failure failure) {
+            throw new LeaveRefusal(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
+        }
+        if (outcome instanceof MembershipOutcome(MemberVerdict verdict, long _) && verdict != MemberVerdict.DONE) {
+            String subject = "member " + Long.toHexString(id);
+            throw switch (member.voters().equals(Set.of(id)) ? MemberVerdict.LAST_VOTER : verdict) {
+                case LAST_VOTER -> new LeaveRefusal(409, subject + " is the last voter; add another member first");
+                case UNHEALTHY, TOO_FEW_STARTED ->
+                    new LeaveRefusal(
+                            409,
+                            "without " + subject
+                                    + ", too few running voters would be left for a quorum; start the others, or remove lost ones with"
+                                    + " node-agent leave --member NAME");
+                case UNKNOWN -> new LeaveRefusal(409, "the cluster has no " + subject + "; see etcdctl member list");
+                default -> new LeaveRefusal(503, "the members have changed meanwhile");
+            };
+        }
+    }
+}

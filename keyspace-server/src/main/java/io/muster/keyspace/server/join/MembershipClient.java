@@ -1,0 +1,148 @@
+package io.muster.keyspace.server.join;
+
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.host.process.StartFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.tls.ClientTls;
+import io.muster.http.tls.TlsSettings;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.config.JoinSettings;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.LeaveProtocol;
+import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
+import io.muster.member.cluster.LeaveProtocol.Roster;
+import io.muster.member.cluster.LeaveProtocol.RosterQuery;
+import io.muster.member.cluster.PeerProbe;
+import io.muster.storage.DataDir;
+import io.muster.storage.MemberIdentity;
+import io.muster.storage.PendingAddresses;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// The requests of [LeaveProtocol], with the certificates of a server on this machine.
+public final class MembershipClient implements AutoCloseable {
+    private static final Duration ROSTER_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
+
+    private final ServerConfig config;
+    private final JoinClient client;
+
+    /// No endpoint has carried out a request.
+    public static final class RequestRefused extends Exception {
+        private static final long serialVersionUID = 1;
+
+        private final boolean temporary;
+
+        RequestRefused(String message, boolean temporary) {
+            super(message, null, false, false);
+            this.temporary = temporary;
+        }
+
+        /// Whether a repetition may succeed. The request may have had its effect then.
+        public boolean isTemporary() {
+            return temporary;
+        }
+    }
+
+    /// Reads the certificates.
+    ///
+    /// @param login `name:password`; empty for the server's own, if it has one
+    public MembershipClient(ServerConfig config, String login) throws StartFailure {
+        this.config = config;
+        TlsSettings clients = config.tls().clients();
+        var settings = new JoinSettings(
+                List.of(),
+                login.isEmpty() ? config.join().map(JoinSettings::login).orElse("") : login,
+                config.join().map(JoinSettings::tls).orElseGet(() -> outgoing(clients)),
+                Duration.ZERO);
+        this.client = new JoinClient(settings, true, clients.rules());
+    }
+
+    /// The client URLs of the other members, according to the peers that the server's data directory names.
+    public List<String> otherMembers() throws IOException, StartFailure, InterruptedException {
+        Path dataDir = config.dataDir();
+        Optional<MemberIdentity> own = DataDir.inspect(dataDir).map(PendingAddresses.read(dataDir)::applyTo);
+        long self = own.map(MemberIdentity::memberId).orElse(0L);
+        List<MemberInfo> peers = own.isPresent()
+                ? own.get().members().stream()
+                        .filter(member -> member.id() != self)
+                        .toList()
+                : List.of(new MemberInfo(1, "", ClusterFile.peek(dataDir), List.of()));
+        try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
+            return PeerProbe.responding(PeerProbe.all(http, peers)).stream()
+                    .map(PeerProbe.Responding::cluster)
+                    .filter(cluster ->
+                            own.isEmpty() || cluster.clusterId() == own.get().clusterId())
+                    .flatMap(cluster -> cluster.members().stream())
+                    .filter(member -> member.id() != self)
+                    .flatMap(member -> member.clientUrls().stream())
+                    .filter(url -> !config.clientUrls().contains(url))
+                    .distinct()
+                    .toList();
+        }
+    }
+
+    /// The members, as a quorum has confirmed them.
+    ///
+    /// @param clusterId 0 for any
+    public Roster roster(List<String> endpoints, long clusterId) throws RequestRefused, InterruptedException {
+        return ask(endpoints, LeaveProtocol.ROSTER, new RosterQuery(clusterId), ROSTER_TIMEOUT);
+    }
+
+    public Roster leave(List<String> endpoints, LeaveOrder order) throws RequestRefused, InterruptedException {
+        return ask(endpoints, LeaveProtocol.LEAVE, order, LEAVE_TIMEOUT);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    private Roster ask(List<String> endpoints, String path, Record message, Duration timeout)
+            throws RequestRefused, InterruptedException {
+        List<String> reasons = new ArrayList<>();
+        boolean temporary = false;
+        for (String endpoint : endpoints) {
+            try {
+                return client.post(endpoint, path, message, Roster.class, timeout);
+            } catch (JoinClient.Declined e) {
+                if (e.denied) {
+                    throw new RequestRefused(
+                            endpoint + ": insufficient credentials; name a user with the root role in"
+                                    + " --user or ETCD_JOIN_USER, or that user's certificate in ETCD_JOIN_CERT and ETCD_JOIN_KEY",
+                            false);
+                }
+                if (e.conflict) {
+                    throw new RequestRefused(String.valueOf(e.getMessage()), false);
+                }
+                reasons.add(e.getMessage());
+                temporary |= e.temporary;
+            }
+        }
+        throw new RequestRefused(
+                reasons.isEmpty() ? "no other member is known" : String.join(". ", reasons), temporary);
+    }
+
+    private ClientTls toPeers() throws StartFailure {
+        TlsSettings peers = config.tls().peers();
+        try {
+            return peers.selfSigned()
+                    ? ClientTls.believingAnybody(outgoing(peers), peers.rules().protocols())
+                    : ClientTls.of(outgoing(peers), peers.rules(), null);
+        } catch (UnusableTls e) {
+            throw new StartFailure("cannot use the member's peer TLS files: " + e.line(), e);
+        }
+    }
+
+    private static TlsFiles outgoing(TlsSettings settings) {
+        return Objects.requireNonNullElse(settings.outgoing(), new TlsFiles(null, null, List.of()));
+    }
+}

@@ -1,0 +1,244 @@
+package io.muster.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.agent.machine.MemberHost;
+import io.muster.common.tls.TlsFiles;
+import io.muster.http.tls.SelfSigned;
+import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.storage.DataDir;
+import io.muster.testing.Eventually;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `node-agent leave` and `join`, with real members that require client certificates.
+@Tag("integration")
+class LeaveAndJoinTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String LOCK = "/v2/keys/coreos.com/updateengine/rebootlock/semaphore";
+
+    private final List<MemberHost> hosts = new ArrayList<>();
+    private final List<String> printed = new ArrayList<>();
+    private Map<String, String> variables = Map.of();
+    private HttpClient http;
+    private Path directory;
+    private String cluster;
+    private MemberHost a;
+    private MemberHost b;
+    private MemberHost c;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        this.directory = directory;
+        var _ = SelfSigned.in(directory, List.of("127.0.0.1"), InstantSource.system());
+        Path certificate = directory.resolve("cert.pem");
+        var tls = new TlsFiles(certificate, directory.resolve("key.pem"), List.of(certificate));
+        http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(tls.context())
+                .build();
+        a = host("a");
+        b = host("b");
+        c = host("c");
+        cluster = "ETCD_INITIAL_CLUSTER="
+                + hosts.stream().map(host -> host.name + "=" + host.peerUrl).collect(Collectors.joining(","));
+        for (MemberHost host : hosts) {
+            host.configure(cluster);
+            host.start();
+        }
+        for (MemberHost host : hosts) {
+            Eventually.await(
+                    "a write", () -> send(host, "PUT", "/v2/keys/a?value=1", "").statusCode() < 300);
+        }
+        Eventually.await(
+                "cluster version 4",
+                () -> DataDir.inspect(a.dataDir()).orElseThrow().clusterVersion() >= 4);
+    }
+
+    @AfterEach
+    void stop() {
+        hosts.forEach(MemberHost::close);
+        http.close();
+    }
+
+    @Test
+    void theLeaderLeavesStaysOutAndReturns() throws Exception {
+        String leader = send(a, "GET", "/v2/members/leader", "").body();
+        MemberHost leaving = hosts.stream()
+                .filter(host -> leader.contains(host.peerUrl))
+                .findFirst()
+                .orElseThrow();
+        MemberHost other = leaving.equals(a) ? b : a;
+        String held = "{\"semaphore\":0,\"max\":2,\"holders\":[\"machine-%s\",\"stranger\"]}".formatted(leaving.name);
+        send(other, "PUT", LOCK + "?value=" + URLEncoder.encode(held, StandardCharsets.UTF_8), "");
+
+        leave(leaving);
+        assertPrinted("voters: 2, target size: 2");
+        String lock = send(other, "GET", LOCK + "?quorum=true", "").body();
+        assertTrue(lock.contains("stranger") && !lock.contains("machine-"), lock);
+        assertTrue(leaving.isCordoned());
+        assertFalse(runsFleet(leaving));
+        leaving.start();
+        assertFalse(leaving.isRunning());
+        leave(leaving);
+
+        join(leaving);
+        assertPrinted("voters: 3, target size: 3");
+        assertFalse(leaving.isCordoned());
+        assertTrue(runsFleet(leaving));
+        assertFalse(Files.exists(leaving.directory.resolve("run/muster/join.env")));
+        try (Stream<Path> files = Files.list(leaving.dataDir())) {
+            assertEquals(
+                    1,
+                    files.filter(DataDir::isOurs)
+                            .filter(file -> !file.endsWith("member"))
+                            .count());
+        }
+        join(leaving);
+        assertPrinted("already runs member");
+    }
+
+    @Test
+    void aRefusalChangesNothingOrUndoesTheDrain() throws Exception {
+        a.onDrain = c::close;
+        assertRefused("too few running voters", () -> leave(a));
+        assertFalse(a.isCordoned());
+        assertTrue(runsFleet(a));
+
+        a.others.drain();
+        assertRefused("nothing was changed", () -> leave(a));
+        assertEquals(List.of(), a.others.drain());
+        assertTrue(a.isRunning());
+    }
+
+    @Test
+    void shrinksToOneMemberPastALostOne() throws Exception {
+        assertRefused("is running", () -> remove(a, "c"));
+        assertRefused("no member has the name 'nobody'", () -> remove(a, "nobody"));
+        c.close();
+        Eventually.await(
+                "a leader", () -> send(a, "PUT", "/v2/keys/a?value=2", "").statusCode() < 300);
+        remove(a, "c");
+        assertPrinted("voters: 2, target size: 2");
+        leave(b);
+        assertPrinted("voters: 1, target size: 1");
+        assertRefused("is the last voter", () -> leave(a));
+
+        // It has not learned of its removal yet.
+        join(c);
+        assertPrinted("voters: 2, target size: 2");
+    }
+
+    @Test
+    void completesAnEarlierRemovalWithAuthentication() throws Exception {
+        String id = Long.toHexString(DataDir.inspect(c.dataDir()).orElseThrow().memberId());
+        assertEquals(204, send(a, "DELETE", "/v2/members/" + id, "").statusCode());
+        Eventually.await("the member stops", () -> !c.isRunning());
+        Eventually.await(
+                "a user",
+                () -> send(a, "PUT", "/v2/auth/users/root", "{\"user\":\"root\",\"password\":\"a \\\"$b\"}")
+                                .statusCode()
+                        < 300);
+        assertEquals(200, send(a, "PUT", "/v2/auth/enable", "").statusCode());
+
+        assertRefused("insufficient credentials", () -> leave(c));
+        variables = Map.of(OwnMember.LOGIN, "root:a \"$b");
+        leave(c);
+        assertPrinted("voters: 2, target size: 2");
+        join(c);
+        assertPrinted("voters: 3, target size: 3");
+    }
+
+    @Test
+    void aProxyLeavesAndThenJoins() throws Exception {
+        MemberHost proxy = host("proxy");
+        proxy.configure(cluster + " ETCD_PROXY=on");
+        assertRefused("neither a member nor a proxy", () -> leave(proxy));
+        proxy.start();
+        Eventually.await(
+                "it knows the members", () -> !ClusterFile.peek(proxy.dataDir()).isEmpty());
+
+        leave(proxy);
+        proxy.start();
+        assertFalse(proxy.isRunning());
+        assertTrue(proxy.isCordoned());
+
+        join(proxy);
+        assertPrinted("voters: 4, target size: 4");
+    }
+
+    private MemberHost host(String name) throws IOException {
+        hosts.add(new MemberHost(directory, name));
+        return hosts.getLast();
+    }
+
+    private OwnMember own(MemberHost host) throws Exception {
+        printed.clear();
+        return OwnMember.of(new TargetSystem(host.directory, host, "/workspace"), variables, printed::add);
+    }
+
+    private void leave(MemberHost host) throws Exception {
+        try (OwnMember own = own(host)) {
+            new Leaving(own, List.of(), TIMEOUT).ofMachine();
+        }
+    }
+
+    private void remove(MemberHost via, String name) throws Exception {
+        try (OwnMember own = own(via)) {
+            new Leaving(own, List.of(), TIMEOUT).ofMember(name);
+        }
+    }
+
+    private void join(MemberHost host) throws Exception {
+        try (OwnMember own = own(host)) {
+            new Joining(own, List.of(), TIMEOUT).run();
+        }
+    }
+
+    private static boolean runsFleet(MemberHost host) {
+        return host.query(List.of("systemctl", "show", "fleet.service"))
+                .output()
+                .contains("ActiveState=active");
+    }
+
+    private void assertPrinted(String text) {
+        assertTrue(printed.stream().anyMatch(line -> line.contains(text)), printed::toString);
+    }
+
+    private static void assertRefused(String text, Executable command) {
+        CommandFailed failure = assertThrows(CommandFailed.class, command);
+        assertTrue(String.valueOf(failure.getMessage()).contains(text), failure::getMessage);
+    }
+
+    private HttpResponse<String> send(MemberHost host, String method, String path, String body)
+            throws IOException, InterruptedException {
+        return http.send(
+                HttpRequest.newBuilder(URI.create(host.clientUrl + path))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}
