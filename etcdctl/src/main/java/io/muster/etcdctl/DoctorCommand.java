@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -46,7 +47,8 @@ final class DoctorCommand {
     private final Terminal terminal;
 
     /// @param diagnosis null after a failure
-    private record Visit(String url, @Nullable Diagnosis diagnosis, String failure) {}
+    /// @param responded whether a server has sent any HTTP response
+    private record Visit(String url, @Nullable Diagnosis diagnosis, String failure, boolean responded) {}
 
     /// @param guessed whether the endpoints are the default ones, of which a member may listen on only one
     DoctorCommand(Cluster cluster, boolean guessed, Terminal terminal) {
@@ -93,9 +95,7 @@ final class DoctorCommand {
         boolean mixed = Stream.concat(visits.stream(), further.stream())
                 .anyMatch(visit -> visit.failure().equals(NO_ROUTE));
         return Stream.concat(
-                        visits.stream()
-                                .filter(visit -> visit.diagnosis() == null)
-                                .map(DoctorCommand::unreachable),
+                        visits.stream().flatMap(visit -> ofEndpoint(visit).stream()),
                         merge(views).stream()
                                 .filter(finding ->
                                         !finding.check().equals(UNCHECKED) || !isExamined(finding.member(), views))
@@ -108,7 +108,9 @@ final class DoctorCommand {
     private static List<Visit> relevant(List<Visit> guesses) {
         List<Visit> answered =
                 guesses.stream().filter(visit -> visit.diagnosis() != null).toList();
-        return answered.isEmpty() ? List.of(guesses.getFirst()) : answered;
+        return answered.isEmpty()
+                ? List.of(guesses.stream().filter(Visit::responded).findFirst().orElse(guesses.getFirst()))
+                : answered;
     }
 
     // A member without a quorum may not know the other one at all.
@@ -122,6 +124,40 @@ final class DoctorCommand {
 
     private static Problem asError(Problem finding) {
         return new Problem(true, finding.check(), finding.member(), finding.problem(), finding.remedy());
+    }
+
+    private Optional<Problem> ofEndpoint(Visit visit) {
+        String proxy = visit.responded() ? proxyKind(visit.url()) : "";
+        if (visit.diagnosis() != null) {
+            return proxy.equals(Diagnosis.FALLBACK)
+                    ? Optional.of(
+                            new Problem(
+                                    false,
+                                    "proxy-fallback",
+                                    "",
+                                    "the server at " + visit.url() + " runs as a proxy, because the cluster was full",
+                                    "node-agent join on its machine makes it a member; with join: auto, it is promoted by itself when a place opens"))
+                    : Optional.empty();
+        }
+        return Optional.of(
+                proxy.isEmpty() || visit.failure().equals(NO_ROUTE)
+                        ? unreachable(visit)
+                        : new Problem(
+                                true,
+                                "endpoint",
+                                "",
+                                "the proxy at " + visit.url() + " reaches no member: " + visit.failure(),
+                                "start the members, or give their client URLs with --endpoints"));
+    }
+
+    /// Empty unless the endpoint is a proxy.
+    private String proxyKind(String url) {
+        try {
+            return cluster.askOne(Endpoint.parseAnyForm(url), HttpRequest.get("/v2/config/local/proxy"))
+                    .header(Diagnosis.PROXY_HEADER);
+        } catch (IOException | CommandFailure e) {
+            return "";
+        }
     }
 
     private static Problem unreachable(Visit visit) {
@@ -227,7 +263,7 @@ final class DoctorCommand {
         try {
             HttpResponse response = cluster.askOne(Endpoint.parseAnyForm(url), HttpRequest.get(Diagnosis.PATH));
             return response.status() == 200
-                    ? new Visit(url, Diagnosis.read(response.body()), "")
+                    ? new Visit(url, Diagnosis.read(response.body()), "", true)
                     : new Visit(
                             url,
                             null,
@@ -238,11 +274,12 @@ final class DoctorCommand {
                                             ? ONLY_GRPC
                                             : response.text().strip();
                                 default -> "HTTP status " + response.status();
-                            });
+                            },
+                            true);
         } catch (IOException | IllegalArgumentException | MalformedBytesException e) {
-            return new Visit(url, null, Reason.of(e));
+            return new Visit(url, null, Reason.of(e), false);
         } catch (CommandFailure e) {
-            return new Visit(url, null, e.lines());
+            return new Visit(url, null, e.lines(), false);
         }
     }
 }

@@ -91,6 +91,25 @@ class DoctorCommandTest {
         assertEquals(5, doctor(healthy + "," + closed).exitCode());
     }
 
+    @Test
+    void namesAProxyThatWasMeantToBeAMember() throws IOException {
+        CommandLine fallback = doctor(asProxy(member(unchecked(List.of())), Diagnosis.FALLBACK));
+        assertEquals(0, fallback.exitCode());
+        assertTrue(
+                fallback.out().contains("runs as a proxy") && fallback.out().contains("node-agent join"),
+                fallback.out());
+        assertEquals(HEALTHY, doctor(asProxy(member(unchecked(List.of())), "configured")));
+    }
+
+    private String asProxy(String url, String kind) {
+        servers.getLast().createContext("/v2/config/local/proxy", exchange -> {
+            exchange.getResponseHeaders().add(Diagnosis.PROXY_HEADER, kind);
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        return url;
+    }
+
     private static ExitCode guessing(String... urls) throws Exception {
         var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         var terminal = new Terminal(InputStream.nullInputStream(), nowhere, nowhere, Palette.ofProcess());

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param started the start of the boot, ISO 8601 in UTC
 /// @param finished its end, or null while it runs
 /// @param findings in the user-data, one line each
-/// @param message why the run was cut short, or empty; `status` adds the problems of single steps and units
+/// @param message why the run was cut short, or empty; `status` adds the problems of single steps and units, and notes
 /// @param member the name of the member that this machine runs, or null
 /// @param discovery the URL at which the member registers, or null
 /// @param run null in the reports of earlier releases
@@ -182,7 +182,7 @@ record BootReport(
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("%-10s %s, %s".formatted(state, source.isEmpty() ? "no source" : "from " + source, when()));
-        message.lines().forEach(line -> lines.add("because    " + line));
+        message.lines().forEach(line -> lines.add((state.equals(APPLIED) ? "note       " : "because    ") + line));
         lines.addAll(findings);
         steps.forEach(step -> lines.add(step.toString()));
         return lines;

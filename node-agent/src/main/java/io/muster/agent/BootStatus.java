@@ -2,6 +2,7 @@ package io.muster.agent;
 
 import io.muster.agent.machine.Health;
 import io.muster.agent.machine.LeaveRecord;
+import io.muster.agent.machine.ServiceHealth;
 import io.muster.agent.machine.StepFailed;
 import io.muster.agent.machine.UnitHealth;
 import io.muster.cloudconfig.plan.Step;
@@ -14,10 +15,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The boot report, checked against the present state of the machine's units.
 ///
@@ -86,29 +90,36 @@ record BootStatus(TargetSystem target, boolean live) {
             if (live && expectsLateUserData(report)) {
                 return report.withState(BootReport.RUNNING, "late user-data is about to be applied");
             }
-            if (!report.message().isEmpty()) {
-                return report;
+            if (report.message().isEmpty()) {
+                checks.addAll(checkSteps(report));
+                checks.addAll(checkProcesses(report));
             }
-            checks.addAll(checkSteps(report));
-            checks.addAll(checkProcesses(report));
+            if (live) {
+                checks.addAll(new ServiceHealth(target.disk(), target.host()).check());
+            }
         } catch (StepFailed e) {
             checks.add(new Health.Bad(String.valueOf(e.getMessage())));
         }
         List<String> bad = new ArrayList<>();
         List<String> waiting = new ArrayList<>();
-        for (Health check : checks) {
+        List<String> notes = new ArrayList<>();
+        for (Health check : new LinkedHashSet<>(checks)) {
             switch (check) {
                 case Health.Bad(String why) -> bad.add(why);
                 case Health.Waiting(String why) -> waiting.add(why);
+                case Health.Noted(String what) -> notes.add(what);
                 case Health.Good _ -> {}
             }
         }
-        if (!bad.isEmpty()) {
-            return report.withState(BootReport.FAILED, String.join("\n", bad));
-        }
+        String state = !bad.isEmpty()
+                ? BootReport.FAILED
+                : waiting.isEmpty() && report.finished() != null ? BootReport.APPLIED : BootReport.RUNNING;
+        // a run that was cut short, or had no user-data, keeps its state
         return report.withState(
-                waiting.isEmpty() && report.finished() != null ? BootReport.APPLIED : BootReport.RUNNING,
-                String.join("\n", waiting));
+                report.message().isEmpty() ? state : report.state(),
+                Stream.of(report.message().lines().toList(), bad, waiting, notes)
+                        .flatMap(List::stream)
+                        .collect(Collectors.joining("\n")));
     }
 
     private boolean expectsLateUserData(BootReport report) throws IOException, StepFailed {

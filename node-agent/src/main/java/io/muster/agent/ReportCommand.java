@@ -53,7 +53,14 @@ final class ReportCommand implements Callable<Integer> {
                 && (sent.finished() == null || System.nanoTime() < deadline)) {
             Thread.sleep(POLL_INTERVAL);
             BootReport now = status.current().orElse(sent);
-            sent = now.outcome().equals(sent.outcome()) ? now : publish(now);
+            if (!now.outcome().equals(sent.outcome())) {
+                publish(now);
+                // the election follows the last step, however late that was
+                deadline = now.finished() != null && sent.finished() == null
+                        ? System.nanoTime() + Duration.ofSeconds(patience).toNanos()
+                        : deadline;
+            }
+            sent = now;
         }
         return 0;
     }

@@ -1,7 +1,5 @@
 package io.muster.agent;
 
-import io.muster.agent.machine.LeaveRecord;
-import io.muster.agent.machine.Root;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -66,10 +64,6 @@ final class StatusCommand implements Callable<Integer> {
                 out.print(report.get().json());
             } else {
                 report.get().lines().forEach(out::println);
-                if (new LeaveRecord(Root.at(root)).has(LeaveRecord.Fact.LEFT)) {
-                    out.println(
-                            "this machine has left its cluster, so its member stays stopped; to return: node-agent join");
-                }
             }
             return switch (report.get().state()) {
                 case BootReport.APPLIED -> 0;

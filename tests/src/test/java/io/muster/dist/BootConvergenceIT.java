@@ -128,6 +128,46 @@ class BootConvergenceIT extends OnSystemdMachines {
         crashedAndDisabledUnitsAreNoSuccess(machine);
     }
 
+    @Test
+    void statusFollowsTheMemberAndFleet() {
+        String document = """
+                #cloud-config
+                coreos:
+                  etcd2:
+                    name: one
+                    initial-advertise-peer-urls: http://127.0.0.1:%d
+                  units:
+                    - {name: etcd2.service, command: restart}
+                    - {name: fleet.service, command: start}
+                """;
+        Container machine = machines.boot(4, Map.of(USER_DATA, document.formatted(2380)));
+        machine.awaitSystemd();
+        assertStatus(machine, 0, "applied");
+        assertTrue(machine.shell("systemctl status etcd2").contains("has a leader"));
+
+        // a second daemon takes the machine ID, as a clone would
+        machine.shell("systemctl stop fleet && systemd-run --unit=clone -E FLEET_UNITS_DIRECTORY=/run/clone"
+                + " -E FLEET_PUBLIC_IP=10.9.9.9 -E FLEET_AGENT_TTL=10s fleetd");
+        machine.await(
+                "curl -s http://127.0.0.1:2379/v2/keys/_coreos.com/fleet/machines?recursive=true",
+                keys -> keys.contains("10.9.9.9"));
+        machine.shell("systemctl start fleet");
+        assertStatus(machine, 1, "the machine at 10.9.9.9 is already registered");
+        machine.shell("systemctl stop clone && systemctl restart fleet");
+        assertStatus(machine, 0, "applied");
+
+        machine.write(Map.of("/srv/moved", document.formatted(7001), "/srv/loop", """
+                #cloud-config
+                coreos:
+                  units:
+                    - {name: loop.service, command: start, content: "[Service]\\nExecStart=/bin/sleep 2\\nRestart=always\\nRestartSec=2"}
+                """));
+        machine.shell("node-agent apply /srv/loop");
+        assertStatus(machine, 1, "loop.service is in a restart loop");
+        machine.shell("systemctl stop loop && node-agent apply /srv/moved");
+        assertStatus(machine, 1, "etcdctl member update");
+    }
+
     private static void crashedAndDisabledUnitsAreNoSuccess(Container machine) {
         String document = """
                 #cloud-config

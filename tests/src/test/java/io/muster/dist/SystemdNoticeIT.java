@@ -38,6 +38,7 @@ class SystemdNoticeIT {
         int port = Ports.free(4);
         String peer = "http://127.0.0.1:" + (port + 1);
         hear(
+                "STATUS=waiting: the member has no leader, and reaches 0 of 2 other voters",
                 directory.resolve("notify").toString(),
                 "--listen-client-urls=http://127.0.0.1:" + port,
                 "--advertise-client-urls=http://127.0.0.1:" + port,
@@ -52,13 +53,14 @@ class SystemdNoticeIT {
     void aProxyIsReadyWithoutMembers() throws IOException {
         int port = Ports.free(2);
         hear(
+                "STATUS=waiting: this server is a proxy, and it reaches no member",
                 "@muster-" + ProcessHandle.current().pid(),
                 "--proxy=on",
                 "--listen-client-urls=http://127.0.0.1:" + port,
                 "--initial-cluster=default=http://127.0.0.1:" + (port + 1));
     }
 
-    private void hear(String socket, String... options) throws IOException {
+    private void hear(String status, String socket, String... options) throws IOException {
         Path script = Files.writeString(directory.resolve("listener.py"), LISTENER);
         List<String> server = new ArrayList<>(
                 List.of(Image.current().program("etcd").toString(), "--data-dir=" + directory.resolve("data")));
@@ -70,6 +72,7 @@ class SystemdNoticeIT {
             try (ServerProcess member =
                     ServerProcess.start("server", directory, Map.of("NOTIFY_SOCKET", socket), server)) {
                 await(listener, "listening\nREADY=1\n");
+                Eventually.await("the status text", LIMIT, listener::output, heard -> heard.contains(status));
                 assertEquals("etcd\n", Files.readString(Path.of("/proc", String.valueOf(member.pid()), "comm")));
                 assertEquals(0, member.stop(), member.output());
                 assertEquals(
@@ -84,6 +87,7 @@ class SystemdNoticeIT {
     }
 
     private static void await(ServerProcess listener, String heard) {
-        Eventually.await("what systemd hears", LIMIT, listener::output, heard::equals);
+        Eventually.await(
+                "what systemd hears", LIMIT, () -> listener.output().replaceAll("STATUS=.*\n", ""), heard::equals);
     }
 }

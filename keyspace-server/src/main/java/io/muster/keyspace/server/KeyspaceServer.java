@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import io.muster.common.os.Reason;
+import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.TlsFiles;
 import io.muster.consensus.RaftStatus;
 import io.muster.host.process.ClassPreloader;
@@ -113,6 +114,14 @@ public final class KeyspaceServer implements RunningServer {
     @Override
     public void awaitStop() throws InterruptedException {
         closed.await();
+    }
+
+    @Override
+    public synchronized ServiceCondition condition() {
+        return serving
+                ? new MemberCondition(config, current.member()).get()
+                : new ServiceCondition(
+                        ServiceCondition.Level.WAITING, "the member is stopping, or waits for its repair");
     }
 
     @Override
@@ -290,6 +299,7 @@ public final class KeyspaceServer implements RunningServer {
             ClassPreloader.startV3();
         }
         try (RunningServer server = RunningServer.start(config)) {
+            ConditionReporter.start(server);
             SystemdNotice.ready();
             if (TlsPolicy.isSecure(config.addresses().listenOutside())
                     || TlsPolicy.isSecure(config.addresses().listenPeers())) {

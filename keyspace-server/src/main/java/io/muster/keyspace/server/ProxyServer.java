@@ -2,6 +2,7 @@ package io.muster.keyspace.server;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.server.ClientSockets;
@@ -28,9 +29,11 @@ public final class ProxyServer implements RunningServer {
 
     private final ServerConfig config;
     private final ProxyPort port;
+    private final ProxyCondition condition;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private ProxyServer(ServerConfig config, ProxyPort port) {
+    private ProxyServer(ServerConfig config, ProxyPort port, ProxyCondition condition) {
+        this.condition = condition;
         this.config = config;
         this.port = port;
     }
@@ -77,7 +80,7 @@ public final class ProxyServer implements RunningServer {
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
         warning(config).ifPresent(LOG::warn);
-        return new ProxyServer(config, port);
+        return new ProxyServer(config, port, new ProxyCondition(config, file, tls.toPeers()));
     }
 
     /// The warning about a listener that only a member opens.
@@ -90,6 +93,11 @@ public final class ProxyServer implements RunningServer {
     @Override
     public List<String> clientUrls() {
         return config.clientUrls();
+    }
+
+    @Override
+    public ServiceCondition condition() throws InterruptedException {
+        return condition.get();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.ClusterMode;
@@ -30,6 +31,9 @@ import org.slf4j.LoggerFactory;
 public sealed interface RunningServer extends AutoCloseable permits KeyspaceServer, ProxyServer, StandbyServer {
     /// The advertised client URLs.
     List<String> clientUrls();
+
+    /// Whether it does its part in the cluster. A proxy asks the members, which can take seconds.
+    ServiceCondition condition() throws InterruptedException;
 
     /// Waits until this server is closed.
     void awaitStop() throws InterruptedException;

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import io.muster.common.os.Reason;
+import io.muster.common.os.ServiceCondition;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.server.bootstrap.PlaceSource;
@@ -87,6 +88,15 @@ public final class StandbyServer implements RunningServer {
     @Override
     public void awaitStop() throws InterruptedException {
         closed.await();
+    }
+
+    @Override
+    public ServiceCondition condition() throws InterruptedException {
+        RunningServer server;
+        synchronized (this) {
+            server = current;
+        }
+        return server.condition();
     }
 
     @Override

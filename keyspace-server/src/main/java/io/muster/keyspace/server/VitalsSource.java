@@ -57,7 +57,8 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
                 v3.alarms(),
                 tls.expiries(),
                 openApis(v3),
-                new V2Switch(member, policy.emulation()).outlastsV3Auth());
+                new V2Switch(member, policy.emulation()).outlastsV3Auth(),
+                member.targetSize());
     }
 
     private List<String> openApis(V3Facts v3) {

@@ -4,6 +4,9 @@ package io.muster.agent.machine;
 public sealed interface Health {
     record Good() implements Health {}
 
+    /// It is, but the user should know something about it.
+    record Noted(String what) implements Health {}
+
     /// It can still reach that state without help.
     record Waiting(String why) implements Health {}
 

@@ -3,6 +3,7 @@ package io.muster.agent.machine;
 import io.muster.agent.machine.CommandRunner.Result;
 import io.muster.cloudconfig.schema.UnitCommand;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,13 +20,23 @@ final class Systemctl {
     }
 
     UnitState state(String unit) throws IOException, StepFailed {
-        Map<String, String> properties = properties("LoadState,ActiveState,SubState,Result,Job", unit);
+        Map<String, String> properties = properties(
+                "LoadState,ActiveState,SubState,Result,Job,NRestarts,ActiveEnterTimestampMonotonic,StatusText", unit);
+        long activeSince = number(properties.getOrDefault("ActiveEnterTimestampMonotonic", ""));
         return new UnitState(
                 properties.getOrDefault("LoadState", ""),
                 properties.getOrDefault("ActiveState", ""),
                 properties.getOrDefault("SubState", ""),
                 properties.getOrDefault("Result", ""),
-                !properties.getOrDefault("Job", "").isEmpty());
+                !properties.getOrDefault("Job", "").isEmpty(),
+                number(properties.getOrDefault("NRestarts", "")),
+                // On Linux, System.nanoTime reads systemd's monotonic clock.
+                activeSince == 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - activeSince * 1000),
+                properties.getOrDefault("StatusText", ""));
+    }
+
+    private static long number(String text) {
+        return text.matches("\\d{1,18}") ? Long.parseLong(text) : 0;
     }
 
     /// The units in dependency properties such as `After`.

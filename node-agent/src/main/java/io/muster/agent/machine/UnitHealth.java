@@ -2,6 +2,7 @@ package io.muster.agent.machine;
 
 import io.muster.cloudconfig.plan.Step;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,8 +10,13 @@ import java.util.Optional;
 public final class UnitHealth {
     private static final Health GOOD = new Health.Good();
 
-    /// The journal's ID for "Failed with result".
-    private static final String UNIT_FAILED = "d9b373ed55a64feb8242e02dbe79a49c";
+    /// The journal's ID for "Scheduled restart job".
+    private static final String RESTART_SCHEDULED = "5eb03494b6584870a536b337290809b3";
+
+    /// How long a restarted unit must stay up, at least and at most.
+    private static final Duration PROBATION_MIN = Duration.ofSeconds(30);
+
+    private static final Duration PROBATION_MAX = Duration.ofMinutes(10);
 
     private final CommandRunner host;
     private final Systemctl systemd;
@@ -29,7 +35,8 @@ public final class UnitHealth {
         return switch (step.command()) {
             case START, RESTART, RELOAD_OR_RESTART -> ofStarted(unit, state, recorded);
             case STOP -> state.isUp() ? new Health.Bad(unit + " is running, and the user-data stops it") : GOOD;
-            case RELOAD, TRY_RESTART, RELOAD_OR_TRY_RESTART -> state.hasFailed() ? failed(unit) : recorded;
+            case RELOAD, TRY_RESTART, RELOAD_OR_TRY_RESTART ->
+                state.hasFailed() ? failed(unit) : ofRestarts(unit, state).orElse(recorded);
         };
     }
 
@@ -37,17 +44,23 @@ public final class UnitHealth {
         if (state.hasFailed()) {
             return failed(unit);
         }
-        if (isMember(unit) && state.isActive() && isAlias(unit) && !isMemberRunning()) {
+        if (isMember(unit) && state.isActive() && state.isAlias() && !isMemberRunning()) {
             return new Health.Bad("the member behind %s is not running; see systemctl status %<s".formatted(unit));
         }
-        if (state.isActive() || state.awaitsRestart()) {
-            return crashedRecently(unit)
-                    ? new Health.Waiting("%s was restarted after a failure; see journalctl -u %s".formatted(unit, unit))
-                    : GOOD;
+        Optional<Health> restarting = ofRestarts(unit, state);
+        if (restarting.isPresent() || state.isActive()) {
+            return restarting.orElse(GOOD);
+        }
+        if (state.isStopping()) {
+            return new Health.Waiting("%s is stopping; see journalctl -u %<s".formatted(unit));
         }
         if (state.hasJob() || state.isUp()) {
-            return new Health.Waiting("%s is starting%s; see journalctl -u %s"
-                    .formatted(unit, isMember(unit) ? " or waiting for its peers" : "", unit));
+            return new Health.Waiting("%s is starting%s%s; see journalctl -u %s"
+                    .formatted(
+                            unit,
+                            isMember(unit) ? " or waiting for its peers or to join" : "",
+                            state.restarts() == 0 ? "" : ", after restart " + state.restarts(),
+                            unit));
         }
         if (isMember(unit)) {
             return isMemberRunning() ? GOOD : stopped(unit);
@@ -55,20 +68,51 @@ public final class UnitHealth {
         return ofInactive(unit).orElse(recorded);
     }
 
-    /// A service in a crash loop is active most of the time.
-    private boolean crashedRecently(String unit) throws IOException, StepFailed {
-        return systemd.property("NRestarts", unit).matches("[1-9].*")
-                && !host.query(List.of(
-                                "journalctl",
-                                "--boot",
-                                "--quiet",
-                                "--since=-30s",
-                                "--output=cat",
-                                "_PID=1",
-                                "UNIT=" + unit,
-                                "MESSAGE_ID=" + UNIT_FAILED))
-                        .output()
-                        .isEmpty();
+    /// A service in a restart loop may be active most of the time, and may exit with 0.
+    private Optional<Health> ofRestarts(String unit, UnitState state) throws IOException {
+        if (state.awaitsRestart()) {
+            // systemd counts a restart before it waits for it, or afterwards, depending on its version
+            return Optional.of(
+                    state.restarts() > 1
+                            ? new Health.Bad("%s is in a restart loop, with %d restarts; see journalctl -u %1$s"
+                                    .formatted(unit, state.restarts()))
+                            : new Health.Waiting(
+                                    "%s has exited and will be restarted; see journalctl -u %<s".formatted(unit)));
+        }
+        if (!state.isActive() || state.restarts() == 0 || state.activeFor().compareTo(probation(unit, state)) >= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new Health.Waiting(
+                state.restarts() == 1
+                        ? "%s was restarted after a failure or an exit; see journalctl -u %<s".formatted(unit)
+                        : "%s was restarted %d times, and may be in a restart loop; see journalctl -u %1$s"
+                                .formatted(unit, state.restarts())));
+    }
+
+    /// Twice the time between the last two restarts, so that a slow loop does not pass between two of them.
+    private Duration probation(String unit, UnitState state) throws IOException {
+        if (state.restarts() < 2) {
+            return PROBATION_MIN;
+        }
+        List<Long> seconds = host.query(List.of(
+                        "journalctl",
+                        "--boot",
+                        "--quiet",
+                        "--lines=2",
+                        "--output=short-unix",
+                        "_PID=1",
+                        "UNIT=" + unit,
+                        "MESSAGE_ID=" + RESTART_SCHEDULED))
+                .output()
+                .lines()
+                .filter(line -> line.matches("\\d{1,12}\\..*"))
+                .map(line -> Long.parseLong(line.substring(0, line.indexOf('.'))))
+                .toList();
+        long interval = seconds.size() < 2 ? 0 : Math.abs(seconds.getLast() - seconds.getFirst());
+        // Restarts that are further apart are no loop.
+        return interval > PROBATION_MAX.toSeconds()
+                ? PROBATION_MIN
+                : Duration.ofSeconds(Math.clamp(2 * interval, PROBATION_MIN.toSeconds(), PROBATION_MAX.toSeconds()));
     }
 
     public boolean isDisabled(String unit) throws IOException, StepFailed {
@@ -108,7 +152,7 @@ public final class UnitHealth {
             return GOOD;
         }
         UnitState state = systemd.state(unit);
-        return state.isUp() || state.hasFailed() || state.hasJob()
+        return state.isUp() || state.isStopping() || state.hasFailed() || state.hasJob()
                 ? ofStarted(unit, state, GOOD)
                 : ofInactive(unit).orElse(GOOD);
     }
@@ -136,16 +180,12 @@ public final class UnitHealth {
 
     public boolean isMemberRunning() throws IOException, StepFailed {
         for (String member : JobGraph.MEMBERS) {
-            if (systemd.state(member).isRunning() && !isAlias(member)) {
+            UnitState state = systemd.state(member);
+            if (state.isRunning() && !state.isAlias()) {
                 return true;
             }
         }
         return false;
-    }
-
-    /// The status text is set by member-alias.sh.
-    private boolean isAlias(String unit) throws IOException, StepFailed {
-        return systemd.property("StatusText", unit).startsWith("alias of ");
     }
 
     public static boolean isMember(String unit) {

@@ -1,12 +1,25 @@
 package io.muster.agent.machine;
 
+import java.time.Duration;
+
 /// The state of a unit, as `systemctl show` reports it.
 ///
 /// @param load `loaded`, `not-found`, `masked`, `bad-setting` or `error`
 /// @param active `active`, `activating`, `inactive`, `failed` and others
 /// @param sub `running`, `exited`, `auto-restart` and others
 /// @param result of its last run, such as `success` or `exit-code`
-record UnitState(String load, String active, String sub, String result, boolean hasJob) {
+/// @param restarts how often systemd has restarted it since it was last started on request
+/// @param activeFor the time since it last became active
+/// @param statusText what its program has last told systemd
+record UnitState(
+        String load,
+        String active,
+        String sub,
+        String result,
+        boolean hasJob,
+        long restarts,
+        Duration activeFor,
+        String statusText) {
     boolean isUp() {
         return isActive() || active.equals("activating");
     }
@@ -17,6 +30,15 @@ record UnitState(String load, String active, String sub, String result, boolean 
 
     boolean isRunning() {
         return sub.equals("running");
+    }
+
+    boolean isStopping() {
+        return active.equals("deactivating");
+    }
+
+    /// The status text is set by member-alias.sh.
+    boolean isAlias() {
+        return statusText.startsWith("alias of ");
     }
 
     boolean isMissing() {

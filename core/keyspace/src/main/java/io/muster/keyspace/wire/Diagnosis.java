@@ -17,6 +17,12 @@ public record Diagnosis(
         String cluster, String history, boolean quorum, List<String> clientUrls, List<Problem> findings) {
     public static final String PATH = "/muster/doctor";
 
+    /// A proxy forwards [#PATH]. It identifies itself by this header of `/v2/config/local/proxy`.
+    public static final String PROXY_HEADER = "x-muster-proxy";
+
+    /// The value of [#PROXY_HEADER] from a proxy that was meant to be a member.
+    public static final String FALLBACK = "fallback";
+
     /// A finding.
     ///
     /// @param error false for a warning

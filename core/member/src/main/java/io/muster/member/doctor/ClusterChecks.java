@@ -50,7 +50,7 @@ final class ClusterChecks {
             error(
                     "quorum",
                     "no quorum: " + reachable + " of " + voters.size() + " voters are reachable and have data, and "
-                            + needed + " must agree",
+                            + needed + " must agree on a leader",
                     reachable >= needed
                             ? remedyWithAQuorumReachable(voters)
                             : "start the other members. If their addresses have changed: etcdctl readdress --data-dir DIR NAME=URL,... on each. If they are permanently lost, stop the survivors and run: etcdctl recover --data-dir DIR");

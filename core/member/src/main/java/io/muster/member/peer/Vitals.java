@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param expiries when its certificates expire, in seconds since 1970, by the flag that names each
 /// @param openApis those of `v2` and `v3` that other machines can write to without credentials
 /// @param keepsV2 whether it serves v2 under v3 authentication; null from a release before 0.3.0
+/// @param targetSize the number of voters that the cluster is meant to have; 0 from a release before 0.3.0
 public record Vitals(
         long clockMillis,
         List<Long> connected,
@@ -32,4 +33,5 @@ public record Vitals(
         List<String> alarms,
         Map<String, Long> expiries,
         List<String> openApis,
-        @Nullable Boolean keepsV2) {}
+        @Nullable Boolean keepsV2,
+        int targetSize) {}

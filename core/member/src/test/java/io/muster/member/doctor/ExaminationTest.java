@@ -56,7 +56,8 @@ class ExaminationTest {
                     alarms,
                     Map.of("cert-file", NOW / 1000 + certificateDays * 86_400L),
                     open,
-                    false);
+                    false,
+                    target);
             return new Examination.Observed(
                     new MemberInfo(
                             id,

@@ -126,6 +126,7 @@ final class ConfigReader {
     private ProxySettings proxy() {
         return new ProxySettings(
                 values.text("proxy").equals("readonly"),
+                mode() != ServerMode.PROXY,
                 Duration.ofMillis(values.count("proxy-failure-wait")),
                 Duration.ofMillis(values.count("proxy-refresh-interval")),
                 Duration.ofMillis(values.count("proxy-dial-timeout")),

@@ -18,6 +18,7 @@ import io.muster.http.server.HttpServerSetup;
 import io.muster.http.server.PortUsage;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.wire.Diagnosis;
 import java.util.List;
 
 /// The client port of a proxy, on any number of addresses.
@@ -47,7 +48,7 @@ public final class ProxyPort implements AutoCloseable {
         Routes routes = new Routes("proxy", Gatekeeper.withoutUsers(Audience.ANYONE, Audience.UPSTREAM_USERS));
         ProxyHandler handler = new ProxyHandler(routes, forwarder, settings.readonly(), usage, clients, gateway);
         routes.serve(ProxyHandler.METRICS, "GET", Audience.ANYONE, this::showMetrics);
-        routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, this::showEndpoints);
+        routes.serve(ProxyHandler.CONFIG, "GET", Audience.ANYONE, context -> showEndpoints(context, settings));
         routes.add(
                 new Route(Route.ANY_METHOD, "/*", Audience.UPSTREAM_USERS, Body.flat(clients.maxRequestBytes())),
                 handler::forward);
@@ -96,7 +97,8 @@ public final class ProxyPort implements AutoCloseable {
         context.status(200).contentType(METRICS_TYPE).result(meters.scrape(METRICS_TYPE));
     }
 
-    private void showEndpoints(Context context) {
+    private void showEndpoints(Context context, ProxySettings settings) {
+        context.header(Diagnosis.PROXY_HEADER, settings.fallback() ? Diagnosis.FALLBACK : "configured");
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode urls = json.putArray("endpoints");
         endpoints.available().forEach(urls::add);

@@ -36,9 +36,23 @@ public final class SystemdNotice {
         tell("STOPPING=1");
     }
 
+    /// Sets the line that `systemctl status` shows. A failure is not logged, as [#ready] logs it.
+    public static void status(String line) {
+        boolean _ = isHeard() && send("STATUS=" + line, socket());
+    }
+
+    /// Whether systemd expects notices.
+    public static boolean isHeard() {
+        return !socket().isEmpty();
+    }
+
+    private static String socket() {
+        return System.getenv().getOrDefault("NOTIFY_SOCKET", "");
+    }
+
     private static void tell(String state) {
-        String socket = System.getenv("NOTIFY_SOCKET");
-        if (socket != null && !socket.isEmpty() && !send(state, socket)) {
+        String socket = socket();
+        if (isHeard() && !send(state, socket)) {
             LOG.warn(
                     "cannot send {} to systemd: nothing listens at NOTIFY_SOCKET={}; unset it if no unit waits for it",
                     state,

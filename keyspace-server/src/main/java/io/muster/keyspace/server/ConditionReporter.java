@@ -1,0 +1,61 @@
+package io.muster.keyspace.server;
+
+import io.muster.common.net.Deadline;
+import io.muster.common.os.ServiceCondition;
+import io.muster.common.os.ServiceCondition.Level;
+import io.muster.host.process.SystemdNotice;
+import java.time.Duration;
+import org.slf4j.LoggerFactory;
+
+/// Keeps the status text of the server's systemd unit current. `node-agent status` reads it there, and so needs no
+/// certificate and no user.
+final class ConditionReporter {
+    private static final Duration INTERVAL = Duration.ofMillis(500);
+
+    // A proxy has to ask the members.
+    private static final Duration PROXY_INTERVAL = Duration.ofSeconds(5);
+
+    // An election, a catch-up or the start of other members looks like a failure for a while.
+    private static final Duration GRACE = Duration.ofSeconds(20);
+
+    private ConditionReporter() {}
+
+    /// Reports until the process ends. Call it before the notice of readiness, so that a ready unit has a text.
+    static void start(RunningServer server) {
+        if (SystemdNotice.isHeard()) {
+            SystemdNotice.status(new ServiceCondition(Level.WAITING, "the server has just started").line());
+            Thread.ofPlatform().name("condition").daemon().start(() -> report(server));
+        }
+    }
+
+    private static void report(RunningServer server) {
+        String last = "";
+        Deadline grace = Deadline.in(GRACE);
+        try {
+            while (true) {
+                ServiceCondition condition = conditionOf(server);
+                if (condition.level() != Level.FAILED) {
+                    grace = Deadline.in(GRACE);
+                } else if (!grace.hasPassed()) {
+                    condition = new ServiceCondition(Level.WAITING, condition.text());
+                }
+                if (!condition.line().equals(last)) {
+                    last = condition.line();
+                    SystemdNotice.status(last);
+                }
+                Thread.sleep(server instanceof KeyspaceServer ? INTERVAL : PROXY_INTERVAL);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static ServiceCondition conditionOf(RunningServer server) throws InterruptedException {
+        try {
+            return server.condition();
+        } catch (RuntimeException e) {
+            LoggerFactory.getLogger(ConditionReporter.class).debug("the condition is unknown", e);
+            return new ServiceCondition(Level.WAITING, "the server cannot determine its state: " + e);
+        }
+    }
+}
