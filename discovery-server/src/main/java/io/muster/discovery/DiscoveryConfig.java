@@ -14,7 +14,7 @@ import java.util.Optional;
 /// original `discovery.etcd.io`, and a few more; see [DiscoveryFlags].
 ///
 /// @param edge addresses and limits
-/// @param host the beginning of tokens' URLs, without a final slash; empty to use the listen address
+/// @param host the beginning of tokens' URLs, without a final slash; empty to use the request's host
 /// @param backend the storage for tokens
 /// @param permissive accept every request that the original accepts, even if it cannot work
 /// @param lifetimes the lifetimes of tokens

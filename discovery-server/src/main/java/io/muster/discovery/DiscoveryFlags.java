@@ -161,7 +161,7 @@ final class DiscoveryFlags {
                 .width(USAGE_WIDTH)
                 .sortOptions(false);
         spec.addOption(
-                FlagReader.option("URL", "base of token URLs (default http:// and the listen address)", "-h", HOST));
+                FlagReader.option("URL", "base of token URLs (default: the request's scheme and host)", "-h", HOST));
         BackendFlags.addTo(spec);
         LifetimeFlags.addTo(spec);
         spec.addOption(FlagReader.option(

@@ -14,6 +14,7 @@ import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
 import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.RegistrationFile;
 import io.muster.testing.Ports;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +40,10 @@ class BootstrapTest {
 
     private final WebClient http = BootstrapHttp.open(Optional.empty());
     private final List<String> notices = new CopyOnWriteArrayList<>();
+
+    @TempDir
+    private Path dataDirs;
+
     private LocalService service;
 
     @BeforeEach
@@ -169,7 +175,14 @@ class BootstrapTest {
         CompletableFuture<JoinResult> result = new CompletableFuture<>();
         Thread.ofVirtual().name(name).start(() -> {
             try {
-                result.complete(DiscoveryJoin.join(http, pauser, notice, token, name, peer(number)));
+                result.complete(DiscoveryJoin.join(
+                        http,
+                        pauser,
+                        notice,
+                        token,
+                        name,
+                        peer(number),
+                        new RegistrationFile(dataDirs.resolve(UUID.randomUUID().toString()))));
             } catch (InterruptedException | RuntimeException e) {
                 result.completeExceptionally(e);
             }

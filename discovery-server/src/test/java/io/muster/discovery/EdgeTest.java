@@ -60,9 +60,32 @@ class EdgeTest {
     }
 
     @Test
+    void urlOfATokenHasTheHostOfItsRequest() throws Exception {
+        try (LocalService service = start()) {
+            for (String host : List.of("d.example", "my_service:8087", "192.0.2.1:81", "[2001:db8::1]:8087")) {
+                assertTrue(responseFor(service, host).contains("http://" + host + "/"), host);
+            }
+            for (String host :
+                    List.of("d.example/x", "u@d.example", "d.example;x", "d.example:99999", "$(d.example)")) {
+                String response = responseFor(service, host);
+                assertTrue(response.startsWith("HTTP/1.1 400") || response.contains(service.url() + "/"), response);
+            }
+        }
+    }
+
+    private static String responseFor(LocalService service, String host) throws Exception {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), service.server().port())) {
+            String request = "GET /new HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    @Test
     void urlThatWasConfiguredIsTakenBeforeAll() throws Exception {
         try (LocalService service = start("--trusted-proxies", "127.0.0.1", "--host", "https://discovery.example")) {
             assertTrue(newToken(service, "X-Forwarded-Host", "other.example").startsWith("https://discovery.example/"));
+            assertTrue(responseFor(service, "other.example").contains("https://discovery.example/"));
         }
     }
 

@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -26,6 +28,7 @@ final class LocalNodes {
 
     private final Path directory;
     private final List<CompletableFuture<RunningServer>> nodes = new CopyOnWriteArrayList<>();
+    private final Map<CompletableFuture<RunningServer>, Thread> threads = new ConcurrentHashMap<>();
 
     LocalNodes(Path directory) {
         this.directory = directory;
@@ -87,14 +90,22 @@ final class LocalNodes {
     private CompletableFuture<RunningServer> start(Place place, List<String> flags) {
         CompletableFuture<RunningServer> node = new CompletableFuture<>();
         nodes.add(node);
-        Thread.ofVirtual().name(place.name()).start(() -> {
+        Thread thread = Thread.ofVirtual().name(place.name()).start(() -> {
             try {
                 node.complete(RunningServer.start(ServerConfig.parse(flags, Map.of())));
             } catch (StartFailure | InterruptedException | RuntimeException e) {
                 node.completeExceptionally(e);
             }
         });
+        threads.put(node, thread);
         return node;
+    }
+
+    /// Stops a node that is still starting.
+    void interrupt(CompletableFuture<RunningServer> node) throws InterruptedException {
+        Thread thread = Objects.requireNonNull(threads.get(node));
+        thread.interrupt();
+        thread.join();
     }
 
     /// The member that the node becomes.

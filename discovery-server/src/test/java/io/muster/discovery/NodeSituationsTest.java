@@ -91,7 +91,9 @@ class NodeSituationsTest {
                         "But etcd could not find valid cluster configuration in the given data dir (" + lost.dataDir()
                                 + ").",
                         "Please check the given data dir path if the previous bootstrap succeeded",
-                        "or use a new discovery token if the previous bootstrap failed."),
+                        "or use a new discovery token if the previous bootstrap failed.",
+                        "If only its own data is lost, start it with --join=auto (ETCD_JOIN=auto). If all members have"
+                                + " lost their data, restore a backup, or use a new token for an empty cluster."),
                 words.subList(1, words.size()));
     }
 

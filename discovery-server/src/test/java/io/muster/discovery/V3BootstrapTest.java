@@ -8,6 +8,7 @@ import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.member.cluster.BootstrapHttp;
+import io.muster.storage.RegistrationFile;
 import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -133,7 +134,14 @@ class V3BootstrapTest {
                 List<String> peer = List.of("http://10.0.0." + number + ":2380");
                 cluster.complete(assertInstanceOf(
                                 JoinResult.Joined.class,
-                                DiscoveryJoin.join(http, _ -> {}, _ -> {}, url, "n" + number, peer))
+                                DiscoveryJoin.join(
+                                        http,
+                                        _ -> {},
+                                        _ -> {},
+                                        url,
+                                        "n" + number,
+                                        peer,
+                                        new RegistrationFile(data.resolve("n" + number))))
                         .cluster()
                         .format());
             } catch (InterruptedException | RuntimeException | AssertionError e) {

@@ -12,6 +12,7 @@ import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.RegistrationFile;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
@@ -92,7 +94,7 @@ class DiscoveryKillIT {
             String token = newToken();
             List<Attempt> nodes = new ArrayList<>();
             for (int i = 0; i < SIZE; i++) {
-                nodes.add(Attempt.begin(http, token, "n" + i, random.nextInt(KILLED_WITHIN_MILLIS)));
+                nodes.add(Attempt.begin(directory, http, token, "n" + i, random.nextInt(KILLED_WITHIN_MILLIS)));
             }
             killAndRestart();
             InitialCluster cluster = nodes.getFirst().cluster();
@@ -221,14 +223,21 @@ class DiscoveryKillIT {
     ///
     /// @param notices what it told its user
     private record Attempt(CompletableFuture<JoinResult> result, Queue<String> notices) {
-        static Attempt begin(WebClient http, String token, String name, int delayMillis) {
+        static Attempt begin(Path directory, WebClient http, String token, String name, int delayMillis) {
             Attempt attempt = new Attempt(new CompletableFuture<>(), new ConcurrentLinkedQueue<>());
             String peer = "http://127.0.0.1:" + (40_000 + Math.floorMod(name.hashCode(), 1_000));
             Thread.ofVirtual().name(name).start(() -> {
                 try {
                     Thread.sleep(Duration.ofMillis(delayMillis));
-                    attempt.result.complete(
-                            DiscoveryJoin.join(http, SHORTER, attempt.notices::add, token, name, List.of(peer)));
+                    attempt.result.complete(DiscoveryJoin.join(
+                            http,
+                            SHORTER,
+                            attempt.notices::add,
+                            token,
+                            name,
+                            List.of(peer),
+                            new RegistrationFile(
+                                    directory.resolve(UUID.randomUUID().toString()))));
                 } catch (InterruptedException | RuntimeException e) {
                     attempt.result.completeExceptionally(e);
                 }

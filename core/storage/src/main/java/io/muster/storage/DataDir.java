@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// ```
 /// lock              locked by the process that uses it
+/// registration      present while a new member waits for discovery ([RegistrationFile])
 /// member/.touch/    empty, like member/snap/.touch/; keeps etcd from starting ([EtcdGuard])
 /// member/identity   the member that the data belongs to
 /// member/history    the history that the log belongs to
@@ -202,6 +203,7 @@ public final class DataDir implements MemberFiles {
                 } else if (!present.get().members().equals(wanted.members())) {
                     LOG.info("data directory {} has its own list of members; the initial cluster is ignored", dataDir);
                 }
+                new RegistrationFile(dataDir).delete();
                 return new DataDir(dataDir, member, present.orElse(wanted), walDir, lock);
             } catch (IOException | UnusableDataDir e) {
                 lock.close();

@@ -21,7 +21,7 @@ public record Invitation(String base, String token) {
         boolean secure = "https".equals(uri.getScheme());
         // such an etcd knows no usual port, and uses the certificates of the system only when it is told to
         return "--discovery-token " + token + " --discovery-endpoints " + base
-                + (uri.getPort() >= 0 ? "" : secure ? ":443" : ":80")
+                + (base.matches(".*:[0-9]+") ? "" : secure ? ":443" : ":80")
                 + (secure ? " --discovery-insecure-transport=false" : "");
     }
 }

@@ -1,10 +1,14 @@
 package io.muster.discovery.edge;
 
+import io.muster.http.server.RequestTarget;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -28,7 +32,8 @@ public final class ProxyHeaders implements HttpConfiguration.Customizer {
     static final List<String> OF_CLIENTS = List.of("x-forwarded-for", "forwarded");
 
     private static final String CALLED_URL = ProxyHeaders.class.getName() + ".url";
-    private static final Pattern HOST = Pattern.compile("(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?");
+    private static final Pattern HOST = Pattern.compile("(?:[A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]+])(?::[0-9]{1,5})?");
+    private static final int PORT_MAX = 65_535;
     private static final Pattern ADDRESS = Pattern.compile("[0-9A-Fa-f:.]+");
 
     private static final Logger LOG = LoggerFactory.getLogger(ProxyHeaders.class);
@@ -43,7 +48,7 @@ public final class ProxyHeaders implements HttpConfiguration.Customizer {
         this.trusted = trusted;
     }
 
-    /// The beginning of the URL that the client called at a trusted proxy, without a final slash.
+    /// The beginning of the URL that the client called, here or at a trusted proxy, without a final slash.
     ///
     /// @param attribute reads an attribute of the request
     public static Optional<String> calledUrl(java.util.function.Function<String, @Nullable Object> attribute) {
@@ -52,6 +57,8 @@ public final class ProxyHeaders implements HttpConfiguration.Customizer {
 
     @Override
     public Request customize(Request request, HttpFields.Mutable responseHeaders) {
+        String host = RequestTarget.host(request);
+        url(request.isSecure(), host).ifPresent(url -> request.setAttribute(CALLED_URL, url));
         SocketAddress peer = request.getConnectionMetaData().getRemoteSocketAddress();
         if (!(peer instanceof InetSocketAddress inet)) {
             return request;
@@ -67,8 +74,24 @@ public final class ProxyHeaders implements HttpConfiguration.Customizer {
         Hop farthest = origin.get().farthest();
         Request forwarded =
                 new ForClient(request, new InetSocketAddress(origin.get().client(), 0), farthest);
-        farthest.url(request.isSecure()).ifPresent(url -> forwarded.setAttribute(CALLED_URL, url));
+        boolean secure = farthest.secure(request.isSecure());
+        url(secure, farthest.host())
+                .or(() -> url(secure, host))
+                .ifPresent(url -> forwarded.setAttribute(CALLED_URL, url));
         return forwarded;
+    }
+
+    // The URL ends up in pages, commands and user-data, so it may have nothing but a host and a port.
+    private static Optional<String> url(boolean secure, @Nullable String host) {
+        if (host == null || !HOST.matcher(host).matches()) {
+            return Optional.empty();
+        }
+        try {
+            URI url = new URI((secure ? "https://" : "http://") + host);
+            return url.getPort() > PORT_MAX ? Optional.empty() : Optional.of(url.toString());
+        } catch (URISyntaxException e) {
+            return Optional.empty();
+        }
     }
 
     /// The address of a client.
@@ -194,13 +217,6 @@ public final class ProxyHeaders implements HttpConfiguration.Customizer {
                 }
             }
             return new Hop(from, scheme, host);
-        }
-
-        Optional<String> url(boolean secure) {
-            if (host == null || !HOST.matcher(host).matches()) {
-                return Optional.empty();
-            }
-            return Optional.of(secure(secure) ? "https://" + host : "http://" + host);
         }
 
         boolean secure(boolean otherwise) {

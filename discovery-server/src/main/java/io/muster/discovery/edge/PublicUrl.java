@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The beginning of tokens' URLs. It comes from the configuration, else from a trusted proxy, else from the
-/// listen address. A client's own headers never count, since they could point the URL elsewhere.
+/// request's host, else from the listen address. It is never stored, so a client can mislead only itself.
 ///
 /// @param configured without a final slash
 /// @param own a URL that works at least from the server's own machine

@@ -5,14 +5,11 @@ import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
-import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
-import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.bootstrap.KnownCluster;
 import io.muster.keyspace.server.bootstrap.SrvCluster;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
-import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.join.AutoJoin;
 import io.muster.keyspace.server.join.Joiner;
 import io.muster.keyspace.server.v04.MachineStart;
@@ -28,7 +25,6 @@ import io.muster.storage.PendingAddresses;
 import io.muster.storage.UnusableDataDir;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +60,12 @@ final class ClusterStart {
             }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }
+        if (config.join().filter(JoinSettings::isAuto).isPresent()) {
+            Optional<StartRole> resumed = new DiscoveryStart(config, tls).resume();
+            if (resumed.isPresent()) {
+                return resumed.get();
+            }
+        }
         if (config.join().isPresent()) {
             JoinSettings settings = config.join().get();
             if (!settings.isAuto()) {
@@ -86,20 +88,7 @@ final class ClusterStart {
                 yield new StartRole.Member(of(config, listed.cluster()));
             }
             case ClusterSource.Alone alone -> new StartRole.Member(of(config, alone.cluster()));
-            case ClusterSource.Discovery discovered -> {
-                Optional<InitialCluster> founders = join(config, discovered);
-                yield founders.isPresent() ? new StartRole.Member(of(config, founders.get())) : new StartRole.Proxy();
-            }
-            case ClusterSource.Token token -> {
-                Optional<InitialCluster> founders =
-                        founders(config, TokenDiscovery.join(config, token), DiscoveryFailure::of);
-                if (founders.isEmpty()) {
-                    yield new StartRole.Proxy();
-                }
-                // Its registration does not tell whether it was a member already.
-                refuseIfBootstrapped(config, founders.get(), tls);
-                yield new StartRole.Member(of(config, founders.get()));
-            }
+            case ClusterSource.Discovery _, ClusterSource.Token _ -> new DiscoveryStart(config, tls).bootstrap();
             case ClusterSource.DnsRecords recorded -> {
                 InitialCluster cluster = lookUp(config, recorded);
                 refuseIfBootstrapped(config, cluster, tls);
@@ -216,33 +205,5 @@ final class ClusterStart {
                 members.stream()
                         .map(member -> member.hexId() + "=" + String.join(",", member.peerUrls()))
                         .toList());
-    }
-
-    private static Optional<InitialCluster> join(ServerConfig config, ClusterSource.Discovery discovered)
-            throws StartFailure, InterruptedException {
-        Logger log = LoggerFactory.getLogger(DiscoveryJoin.class);
-        if (discovered.proxy() != null) {
-            log.info("using proxy \"{}\"", BootstrapHttp.proxyUrl(discovered.proxy()));
-        }
-        try (WebClient http = BootstrapHttp.open(Optional.ofNullable(discovered.proxy()))) {
-            JoinResult result = DiscoveryJoin.join(
-                    http, Thread::sleep, log::info, discovered.url(), config.name(), config.peerUrls());
-            return founders(config, result, refused -> DiscoveryFailure.of(config, discovered, refused));
-        } catch (IllegalArgumentException e) {
-            throw new StartFailure(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    /// Empty when the cluster is full, and this server may become a proxy then.
-    private static Optional<InitialCluster> founders(
-            ServerConfig config, JoinResult result, Function<JoinResult.Refused, StartFailure> failure)
-            throws StartFailure {
-        return switch (result) {
-            case JoinResult.Joined joined -> Optional.of(joined.cluster());
-            case JoinResult.Refused refused
-            when refused.reason() == JoinResult.Reason.CLUSTER_FULL && config.mode() == ServerMode.MEMBER_ELSE_PROXY ->
-                Optional.empty();
-            case JoinResult.Refused refused -> throw failure.apply(refused);
-        };
     }
 }

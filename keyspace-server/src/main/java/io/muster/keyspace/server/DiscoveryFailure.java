@@ -1,6 +1,7 @@
 package io.muster.keyspace.server;
 
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -10,13 +11,19 @@ import java.util.List;
 /// The last log lines of a member that got no cluster from a discovery service: those of etcd 2.3, which
 /// users search for, and the remedy.
 final class DiscoveryFailure {
+    private static final String ALL_LOST =
+            "If all members have lost their data, restore a backup, or use a new token for an empty cluster.";
+
     private DiscoveryFailure() {}
 
-    static StartFailure of(ServerConfig config, ClusterSource.Discovery discovered, JoinResult.Refused refused) {
+    static StartFailure of(ServerConfig config, JoinResult.Refused refused) {
+        if (!(config.source() instanceof ClusterSource.Discovery discovered)) {
+            return new StartFailure(refused.exitCode(), List.of(headline(refused), refused.advice()));
+        }
         if (refused.reason() == JoinResult.Reason.DUPLICATE_ID && config.join().isPresent()) {
-            return new StartFailure(
-                    "cannot join: this member has registered with " + discovered.url()
-                            + " before, and no other member responds; start it again once they run. Use a new token only if the cluster never formed");
+            return new StartFailure("cannot join: this member has registered with " + discovered.url()
+                    + " before, and no other member responds; start it again once they run. Use a new token only if the cluster never formed. "
+                    + ALL_LOST);
         }
         List<String> lines = new ArrayList<>(List.of(headline(refused)));
         lines.addAll(
@@ -28,7 +35,9 @@ final class DiscoveryFailure {
                                 "But etcd could not find valid cluster configuration in the given data dir ("
                                         + config.dataDir() + ").",
                                 "Please check the given data dir path if the previous bootstrap succeeded",
-                                "or use a new discovery token if the previous bootstrap failed.");
+                                "or use a new discovery token if the previous bootstrap failed.",
+                                "If only its own data is lost, start it with --join=auto (ETCD_JOIN=auto). "
+                                        + ALL_LOST);
                     case DUPLICATE_NAME ->
                         List.of(
                                 "member with duplicated name has registered with discovery service token("
@@ -53,9 +62,11 @@ final class DiscoveryFailure {
         return new StartFailure(refused.exitCode(), lines);
     }
 
-    /// The lines for a token in an etcd.
-    static StartFailure of(JoinResult.Refused refused) {
-        return new StartFailure(refused.exitCode(), List.of(headline(refused), refused.advice()));
+    /// The line for an initial member that must not start without its data.
+    static String ofLostMember(ServerConfig config, MemberInfo self, String finding) {
+        return "member " + self.hexId() + " " + finding + ", and its data is not in " + config.dataDir()
+                + "; mount its disk or, if the data is lost, start it with --join=auto (ETCD_JOIN=auto) while the other"
+                + " members run. " + ALL_LOST;
     }
 
     private static String headline(JoinResult.Refused refused) {

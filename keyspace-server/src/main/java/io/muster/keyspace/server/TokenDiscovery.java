@@ -12,6 +12,7 @@ import io.muster.keyspace.server.bootstrap.PublicationSlot;
 import io.muster.keyspace.server.bootstrap.TokenJoin;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.RegistrationFile;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -26,7 +27,7 @@ final class TokenDiscovery {
 
     /// Registers this server, and waits for the others.
     static JoinResult join(ServerConfig config, ClusterSource.Token source) throws StartFailure, InterruptedException {
-        return run(config, source, LOG::info, TokenJoin::join);
+        return run(config, source, LOG::info, join -> join.join(new RegistrationFile(config.dataDir())));
     }
 
     /// Waits for the founders without registering.

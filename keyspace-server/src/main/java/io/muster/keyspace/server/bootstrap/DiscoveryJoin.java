@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
 import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.RegistrationFile;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -62,11 +63,18 @@ public final class DiscoveryJoin {
     ///     not find each other
     /// @param name the new member's name
     /// @param peerUrls the addresses that other members use for this one
+    /// @param own has the ID of a registration to resume, or gets the new ID before it is sent
     /// @throws IllegalArgumentException when name or peer URLs cannot be registered
     public static JoinResult join(
-            WebClient http, Sleeper sleeper, Consumer<String> notice, String url, String name, List<String> peerUrls)
+            WebClient http,
+            Sleeper sleeper,
+            Consumer<String> notice,
+            String url,
+            String name,
+            List<String> peerUrls,
+            RegistrationFile own)
             throws InterruptedException {
-        return run(http, sleeper, notice, url, name, peerUrls, DiscoveryJoin::join);
+        return run(http, sleeper, notice, url, name, peerUrls, join -> join.join(own));
     }
 
     /// Waits until the founders are known without registering, as a proxy does. The parameters are those of
@@ -121,15 +129,21 @@ public final class DiscoveryJoin {
         }
     }
 
-    private Joined join() throws InterruptedException, Stop {
+    private Joined join(RegistrationFile own) throws InterruptedException, Stop {
         RegisteredPeers before = list();
-        if (before.isComplete() && !before.hasFounder(self.hexId())) {
+        Optional<String> earlier = before.first(own.ids());
+        if (earlier.isPresent()) {
+            peers.resume(earlier.get());
+        } else if (before.isComplete() && !before.hasFounder(self.hexId())) {
             throw new Stop(refusals.clusterFull());
+        } else if (before.has(self.hexId())) {
+            throw new Stop(refusals.duplicateId(self));
+        } else {
+            appear(register(own));
         }
-        appear(register(before));
         while (true) {
             RegisteredPeers roster = list();
-            if (!roster.hasFounder(self.hexId())) {
+            if (!roster.hasFounder(earlier.orElse(self.hexId()))) {
                 throw new Stop(roster.isComplete() ? refusals.clusterFull() : refusals.withdrawn(self));
             }
             Optional<RegisteredPeers> complete = follow(roster);
@@ -156,18 +170,22 @@ public final class DiscoveryJoin {
     }
 
     /// Registers this member. Returns the createdIndex of the registration.
-    private long register(RegisteredPeers before) throws InterruptedException, Stop {
-        boolean answerLost = false;
+    private long register(RegistrationFile own) throws InterruptedException, Stop {
+        // The request of an earlier start may still arrive.
+        boolean answerLost = own.ids().contains(self.hexId());
+        own.add(self.hexId());
         while (true) {
             switch (client.put(url.creation(self.hexId()), InitialCluster.format(self))) {
                 case DiscoveryAnswer.Done done -> {
                     return done.event().node().createdIndex();
                 }
-                case DiscoveryAnswer.Denied denied
-                when !denied.is(DiscoveryAnswer.Denied.KEY_EXISTS) -> throw new Stop(refusals.rejected(denied));
-                case DiscoveryAnswer.Denied _ -> {
+                case DiscoveryAnswer.Denied denied -> {
+                    boolean exists = denied.is(DiscoveryAnswer.Denied.KEY_EXISTS);
                     if (!answerLost) {
-                        throw new Stop(refusals.duplicateId(self));
+                        own.remove(self.hexId());
+                    }
+                    if (!exists || !answerLost) {
+                        throw new Stop(exists ? refusals.duplicateId(self) : refusals.rejected(denied));
                     }
                 }
                 case DiscoveryAnswer.Foreign foreign -> throw new Stop(refusals.badEndpoint(foreign.what()));
@@ -176,21 +194,23 @@ public final class DiscoveryJoin {
                     backoff.pause(REGISTRATION, url.service(), missing.reason());
                 }
             }
-            OptionalLong createdIndex = lookUp(before);
+            OptionalLong createdIndex = lookUp(own);
             if (createdIndex.isPresent()) {
                 return createdIndex.getAsLong();
             }
         }
     }
 
-    /// Looks for a registration that was made although its response was lost. Registrations that existed
-    /// before do not count.
-    private OptionalLong lookUp(RegisteredPeers before) throws InterruptedException, Stop {
+    /// Looks for a registration that was made although its response was lost.
+    private OptionalLong lookUp(RegistrationFile own) throws InterruptedException, Stop {
         return switch (get(REGISTRATION, url.registration(self.hexId()))) {
             case DiscoveryAnswer.Done done
-            when !before.has(self.hexId()) && isOwn(done.event().node()) ->
+            when isOwn(done.event().node()) ->
                 OptionalLong.of(done.event().node().createdIndex());
-            case DiscoveryAnswer.Done _ -> throw new Stop(refusals.duplicateId(self));
+            case DiscoveryAnswer.Done _ -> {
+                own.remove(self.hexId());
+                throw new Stop(refusals.duplicateId(self));
+            }
             case DiscoveryAnswer.Denied denied
             when denied.is(DiscoveryAnswer.Denied.KEY_NOT_FOUND) -> OptionalLong.empty();
             case DiscoveryAnswer.Denied denied -> throw new Stop(refusals.rejected(denied));
@@ -274,8 +294,7 @@ public final class DiscoveryJoin {
                     backoff.pause(step, url.service(), broken.reason());
                 }
                 case DiscoveryAnswer.TimedOut timedOut -> {
-                    // A service that has responded before is busy or restarting. A member that gives up after
-                    // registering could never join again, because its id is taken.
+                    // A service that has responded before is busy or restarting.
                     if (!encountered) {
                         throw new Stop(refusals.noAnswer(timedOut.reason()));
                     }

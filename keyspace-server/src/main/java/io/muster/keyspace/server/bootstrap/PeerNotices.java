@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /// The lines that tell a user which members have registered. Each is named once.
 final class PeerNotices {
     private final Consumer<String> notice;
-    private final String self;
+    private String self;
     private final Set<String> announced = new HashSet<>();
 
     /// @param self the id of this member, in hexadecimal digits
@@ -34,5 +34,11 @@ final class PeerNotices {
 
     void complete(RegisteredPeers roster) {
         notice.accept("discovery: found " + roster.size() + " needed peer(s)");
+    }
+
+    /// Announces that an earlier start has registered, perhaps with other peer URLs and thus another ID.
+    void resume(String id) {
+        self = id;
+        notice.accept("discovery: resuming with the registration " + id + " of an earlier start");
     }
 }

@@ -6,6 +6,8 @@ import io.muster.keyspace.Node;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The members that have registered under a token, in the order of their registration.
@@ -39,6 +41,14 @@ record RegisteredPeers(Key directory, int size, List<Node> registrations, long i
 
     boolean hasFounder(String id) {
         return founders().stream().anyMatch(node -> node.key().name().equals(id));
+    }
+
+    /// The first of these IDs to have registered.
+    Optional<String> first(Set<String> ids) {
+        return registrations.stream()
+                .map(node -> node.key().name())
+                .filter(ids::contains)
+                .findFirst();
     }
 
     boolean has(String id) {

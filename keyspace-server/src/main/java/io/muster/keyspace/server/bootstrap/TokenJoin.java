@@ -21,6 +21,7 @@ import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
 import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.storage.RegistrationFile;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -78,12 +79,21 @@ public final class TokenJoin implements AutoCloseable {
     }
 
     /// Registers this member, and waits for the others.
-    public JoinResult join() throws InterruptedException {
+    ///
+    /// @param own as for [DiscoveryJoin#join]. It gets no ID from a full token, whose members may have run
+    public JoinResult join(RegistrationFile own) throws InterruptedException {
         return run(() -> {
-            refuseIfFull(list());
-            register();
             RegisteredPeers roster = list();
-            refuseIfFull(roster);
+            Optional<String> earlier = roster.first(own.ids());
+            String id = earlier.orElse(self.hexId());
+            if (earlier.isPresent()) {
+                peers.resume(id);
+            } else if (!roster.isComplete()) {
+                own.add(id);
+                register();
+                roster = list();
+            }
+            refuseIfFull(roster, id);
             return follow(roster);
         });
     }
@@ -120,8 +130,8 @@ public final class TokenJoin implements AutoCloseable {
         }
     }
 
-    private void refuseIfFull(RegisteredPeers roster) throws Stop {
-        if (roster.isComplete() && !roster.hasFounder(self.hexId())) {
+    private void refuseIfFull(RegisteredPeers roster, String id) throws Stop {
+        if (roster.isComplete() && !roster.hasFounder(id)) {
             throw new Stop(refusals.clusterFull());
         }
     }

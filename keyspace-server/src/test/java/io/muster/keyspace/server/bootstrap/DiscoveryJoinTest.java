@@ -13,6 +13,7 @@ import static io.muster.keyspace.server.bootstrap.ScriptedService.text;
 import static io.muster.keyspace.server.bootstrap.ScriptedService.value;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.http.client.WebClient;
@@ -21,6 +22,8 @@ import io.muster.keyspace.server.bootstrap.JoinResult.Reason;
 import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.MemberIds;
+import io.muster.storage.RegistrationFile;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +31,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class DiscoveryJoinTest {
     private static final String N1 = "n1=http://127.0.0.1:24381";
@@ -39,6 +43,9 @@ class DiscoveryJoinTest {
     private final List<Duration> pauses = new ArrayList<>();
     private final List<String> notices = new ArrayList<>();
     private final WebClient http = BootstrapHttp.open(Optional.empty());
+
+    @TempDir
+    private Path directory;
 
     @AfterEach
     void close() {
@@ -208,7 +215,7 @@ class DiscoveryJoinTest {
         };
 
         JoinResult result =
-                DiscoveryJoin.join(http, pauser, notices::add, url, "n1", List.of("http://127.0.0.1:24381"));
+                DiscoveryJoin.join(http, pauser, notices::add, url, "n1", List.of("http://127.0.0.1:24381"), file());
         later[0].close();
 
         assertEquals(Reason.BAD_SIZE, assertInstanceOf(Refused.class, result).reason());
@@ -329,6 +336,49 @@ class DiscoveryJoinTest {
         assertTrue(service.requests().contains("PUT /elsewhere/self value=" + N1));
     }
 
+    @Test
+    void startThatEndedBeforeTheResponseIsResumed() throws Exception {
+        service.on(size(), value("_config/size", "1", 5))
+                .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
+                .on(creation(), silence());
+        Sleeper powerLoss = _ -> {
+            throw new InterruptedException();
+        };
+        assertThrows(
+                InterruptedException.class,
+                () -> DiscoveryJoin.join(
+                        http, powerLoss, notices::add, service.url(), "n1", List.of("http://127.0.0.1:24381"), file()));
+
+        assertJoined(N1);
+    }
+
+    @Test
+    void registrationOfAnEarlierStartMayArriveLate() throws Exception {
+        file().add(self);
+        service.on(size(), value("_config/size", "1", 5))
+                .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
+                .on(creation(), error(412, 105, "Key already exists", self))
+                .on(registration(), value(self, N1, 8))
+                .on(arrival(8), event("create", self, N1, 8));
+
+        assertJoined(N1);
+    }
+
+    @Test
+    void registrationOfAnotherServerIsNeverRecorded() throws Exception {
+        service.on(size(), value("_config/size", "2", 5))
+                .on(listing(), listingOf(7), listingOf(9, self, N1, 8))
+                .on(creation(), error(412, 105, "Key already exists", self));
+
+        for (int start = 0; start < 3; start++) {
+            assertRefused(Reason.DUPLICATE_ID);
+        }
+    }
+
+    private RegistrationFile file() {
+        return new RegistrationFile(directory.resolve("lib/data"));
+    }
+
     private void completeWith(String other) {
         service.on(size(), value("_config/size", "2", 5))
                 .on(listing(), listingOf(7), listingOf(9, self, N1, 8, "b2", other, 9))
@@ -337,7 +387,8 @@ class DiscoveryJoinTest {
     }
 
     private JoinResult join(String url) throws InterruptedException {
-        return DiscoveryJoin.join(http, pauses::add, notices::add, url, "n1", List.of("http://127.0.0.1:24381"));
+        return DiscoveryJoin.join(
+                http, pauses::add, notices::add, url, "n1", List.of("http://127.0.0.1:24381"), file());
     }
 
     private void assertJoined(String members) throws InterruptedException {

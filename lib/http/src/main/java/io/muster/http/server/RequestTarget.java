@@ -17,6 +17,11 @@ public record RequestTarget(String path, @Nullable String query) {
                         request.getHttpURI().getPath(), request.getHttpURI().getQuery());
     }
 
+    /// The host of a request as its client wrote it, unchecked; empty when there is none.
+    public static String host(Request request) {
+        return VerbatimConnection.host(request);
+    }
+
     /// The target as in the request line.
     @Override
     public String toString() {
