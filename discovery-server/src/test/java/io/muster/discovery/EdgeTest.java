@@ -74,7 +74,8 @@ class EdgeTest {
     }
 
     private static String responseFor(LocalService service, String host) throws Exception {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), service.server().port())) {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), service.server().port())) {
             String request = "GET /new HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -12,11 +12,11 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.testing.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +28,7 @@ final class LocalNodes {
 
     private final Path directory;
     private final List<CompletableFuture<RunningServer>> nodes = new CopyOnWriteArrayList<>();
-    private final Map<CompletableFuture<RunningServer>, Thread> threads = new ConcurrentHashMap<>();
+    private final IdentityHashMap<CompletableFuture<RunningServer>, Thread> threads = new IdentityHashMap<>();
 
     LocalNodes(Path directory) {
         this.directory = directory;

@@ -130,11 +130,11 @@ class ResumedDiscoveryTest {
     }
 
     @Test
-    void memberWithANewAddressJoinsOnceTheOthersRun() throws Exception {
+    void memberWithANewAddressUpdatesItOnceTheOthersRun() throws Exception {
         TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 3);
         registerAndStop(nodes.place("a"), token);
 
-        var moved = nodes.run(nodes.place("a"), token.flags(AUTO));
+        var moved = nodes.run(nodes.place("a"), token.flags());
         var _ = nodes.run(nodes.place("b"), token.flags());
         KeyspaceServer c = founded(nodes.run(nodes.place("c"), token.flags()));
 

@@ -18,7 +18,6 @@ import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.RunningCluster;
 import io.muster.storage.RegistrationFile;
 import io.muster.storage.UnusableDataDir;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +31,6 @@ import org.slf4j.LoggerFactory;
 /// cluster says otherwise: the disk may be an old copy. Without the file, a running member must confirm it.
 final class DiscoveryStart {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryJoin.class);
-    private static final Duration PAUSE = Duration.ofSeconds(2);
-    private static final int PAUSES_PER_NOTICE = 15;
 
     private final ServerConfig config;
     private final ClientTls tls;
@@ -76,15 +73,7 @@ final class DiscoveryStart {
             return Optional.empty();
         }
         MemberInfo self = registered(initial);
-        if (objection(initial, self, true).isPresent()) {
-            return Optional.empty();
-        }
-        // The others cannot reach it at its registered address, but can replace it if they have a quorum without it.
-        if (hasMoved(self) && initial.members().size() > 2) {
-            awaitOthers(initial, self);
-            return Optional.empty();
-        }
-        return Optional.of(member(initial, self));
+        return objection(initial, self, true).isPresent() ? Optional.empty() : Optional.of(member(initial, self));
     }
 
     private Set<String> ownIds() throws StartFailure {
@@ -128,15 +117,11 @@ final class DiscoveryStart {
         return !Set.copyOf(self.peerUrls()).equals(Set.copyOf(config.peerUrls()));
     }
 
-    private StartRole member(InitialCluster initial, MemberInfo self) {
-        if (hasMoved(self)) {
-            LOG.warn(
-                    "this member registered with {}, so the others cannot reach it at {}; run etcdctl member update {}"
-                            + " {} (without a quorum: etcdctl readdress)",
-                    String.join(",", self.peerUrls()),
-                    String.join(",", config.peerUrls()),
-                    self.hexId(),
-                    String.join(",", config.peerUrls()));
+    private StartRole member(InitialCluster initial, MemberInfo self) throws InterruptedException {
+        if (hasMoved(self) && initial.members().size() > 2) {
+            new PeerUrlUpdate(config, self).send(() -> running(initial, self, ClusterLookup.published(config, 1)));
+        } else if (hasMoved(self)) {
+            new PeerUrlUpdate(config, self).advise("the others have no quorum without it");
         }
         return new StartRole.Member(Membership.ofFounder(config.member(self.id()), initial));
     }
@@ -179,22 +164,6 @@ final class DiscoveryStart {
                     .map(PeerProbe.Responding::cluster)
                     .filter(cluster -> cluster.clusterId() == initial.clusterId())
                     .toList();
-        }
-    }
-
-    private void awaitOthers(InitialCluster initial, MemberInfo self) throws InterruptedException {
-        for (int pauses = 0; ; pauses++) {
-            Optional<PublishedCluster> published = ClusterLookup.published(config, 1);
-            if (running(initial, self, published).stream().anyMatch(RunningCluster::hasStarted)) {
-                return;
-            }
-            if (pauses % PAUSES_PER_NOTICE == 0) {
-                LOG.warn(
-                        "this member registered with another peer URL, {}, and joins once the others have formed the"
-                                + " cluster; if most of them have new addresses too, use a new token",
-                        String.join(",", self.peerUrls()));
-            }
-            Thread.sleep(PAUSE);
         }
     }
 }

@@ -1,0 +1,113 @@
+package io.muster.keyspace.server;
+
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import io.muster.http.client.RequestFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.client.WebRequest;
+import io.muster.http.tls.ClientTls;
+import io.muster.http.tls.TlsRules;
+import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
+import io.muster.keyspace.server.config.JoinSettings;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.RunningCluster;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Tells a new cluster the peer URLs of an initial member whose address has changed since it registered. The cluster
+/// cannot reach it otherwise, and knows no name by which `--join` could replace it.
+///
+/// @param self the member as it has registered
+record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
+    private static final Logger LOG = LoggerFactory.getLogger(DiscoveryJoin.class);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int PAUSES_PER_NOTICE = 30;
+    private static final int ATTEMPTS = 10;
+
+    /// The members that respond now.
+    interface Others {
+        List<RunningCluster> ask() throws InterruptedException;
+    }
+
+    /// Waits until the others have formed the cluster, and updates the member. Logs the remedy if they refuse.
+    void send(Others others) throws InterruptedException {
+        String failure = "no member responds";
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            for (String endpoint : awaitEndpoints(others)) {
+                Optional<String> failed = put(endpoint);
+                if (failed.isEmpty()) {
+                    LOG.info("changed this member's peer URLs from {} to {}", self.peerUrls(), config.peerUrls());
+                    return;
+                }
+                failure = endpoint + ": " + failed.get();
+            }
+            Thread.sleep(PAUSE);
+        }
+        advise(failure);
+    }
+
+    /// Logs the command that makes the update.
+    void advise(String reason) {
+        LOG.warn(
+                "this member registered with {}, and cannot change that ({}); run etcdctl member update {} {}"
+                        + " (without a quorum: etcdctl readdress)",
+                String.join(",", self.peerUrls()),
+                reason,
+                self.hexId(),
+                String.join(",", config.peerUrls()));
+    }
+
+    private List<String> awaitEndpoints(Others others) throws InterruptedException {
+        for (int pauses = 0; ; pauses++) {
+            List<String> endpoints = others.ask().stream()
+                    .flatMap(cluster -> cluster.members().stream())
+                    .flatMap(member -> member.clientUrls().stream())
+                    .distinct()
+                    .toList();
+            if (!endpoints.isEmpty()) {
+                return endpoints;
+            }
+            if (pauses % PAUSES_PER_NOTICE == 0) {
+                LOG.warn(
+                        "this member registered with another peer URL, {}, and starts once the others have formed the"
+                                + " cluster; if too few of them have kept their addresses for a quorum, use a new token",
+                        String.join(",", self.peerUrls()));
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    /// Returns the reason of a failure.
+    private Optional<String> put(String endpoint) throws InterruptedException {
+        String body = "{\"peerURLs\":[\"" + String.join("\",\"", config.peerUrls()) + "\"]}";
+        try (WebClient http = BootstrapHttp.toPeers(tls())) {
+            URI url = URI.create(endpoint + "/v2/members/" + self.hexId());
+            int status = http.send(
+                            WebRequest.of("PUT", url, "application/json", body).within(TIMEOUT))
+                    .status();
+            return status == 204 ? Optional.empty() : Optional.of("HTTP status " + status);
+        } catch (RequestFailure e) {
+            return Optional.of(e.reason());
+        } catch (UnusableTls e) {
+            return Optional.of(e.line());
+        } catch (IllegalArgumentException e) {
+            return Optional.of("it is not a client URL");
+        }
+    }
+
+    private ClientTls tls() throws UnusableTls {
+        var clients = config.tls().clients();
+        TlsFiles own = Objects.requireNonNullElse(clients.outgoing(), new TlsFiles(null, null, List.of()));
+        // The allowed names are those of clients, not of servers.
+        var rules = new TlsRules(clients.rules().protocols(), clients.rules().crl(), List.of(), List.of());
+        return ClientTls.of(config.join().map(JoinSettings::tls).orElse(own), rules, null);
+    }
+}
