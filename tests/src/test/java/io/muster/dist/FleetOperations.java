@@ -116,8 +116,8 @@ record FleetOperations(List<Container> nodes) {
     private static void enableFence(Container node) {
         node.shell("echo fence=true | install -D /dev/stdin /etc/fleet/fleet.conf");
         node.await(
-                "systemctl kill --kill-whom=main --signal=HUP fleet; sleep 1; ls -A /run/fleet/units",
-                files -> files.contains(".renewed"));
+                "systemctl kill --kill-whom=main --signal=HUP fleet; sleep 1; journalctl -u fleet --since=-2s -o cat",
+                log -> log.contains("the configuration was read again"));
     }
 
     private Container holdHost() {
