@@ -24,7 +24,7 @@ import io.muster.keyspace.store.Survey;
 import io.muster.member.cluster.JoinRules;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
-import io.muster.member.peer.Caller;
+import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
@@ -276,7 +276,7 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
-    public Caller caller(long other) {
+    public CallingPeer caller(long other) {
         return parts.links.caller(other);
     }
 

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.consensus.Outbox;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.member.peer.Caller;
+import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.FrameReceiver;
 import io.muster.member.peer.PeerLinks;
 import io.muster.member.peer.PeerNetwork;
@@ -82,9 +82,9 @@ final class MemberLinks implements Outbox {
     }
 
     /// See [PeerLinks#caller].
-    Caller caller(long member) {
+    CallingPeer caller(long member) {
         PeerLinks open = links;
-        return open == null ? Caller.UNKNOWN : open.caller(member);
+        return open == null ? CallingPeer.UNKNOWN : open.caller(member);
     }
 
     /// See [PeerLinks#removedCallers].

@@ -7,7 +7,7 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.Divergence;
-import io.muster.member.peer.Caller;
+import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.MemberFigures;
 import java.time.Duration;
 import java.util.List;
@@ -76,8 +76,8 @@ public interface MemberStatus {
     AppendStats appends();
 
     /// What the links that another member opens to this one show.
-    default Caller caller(long other) {
-        return Caller.UNKNOWN;
+    default CallingPeer caller(long other) {
+        return CallingPeer.UNKNOWN;
     }
 
     /// Whether another member only waits for its repair. It then counts as disconnected, but reports its figures.

@@ -5,7 +5,7 @@ import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.MemberStores;
 import io.muster.member.health.Divergence;
-import io.muster.member.peer.Caller;
+import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.util.Comparator;
@@ -47,7 +47,7 @@ public record Examination(
     public record Observed(
             MemberInfo info,
             boolean connected,
-            Caller caller,
+            CallingPeer caller,
             @Nullable MemberFigures figures,
             long askedMillis,
             long answeredMillis) {
@@ -108,7 +108,7 @@ public record Examination(
     private static CompletableFuture<Observed> observe(MemberStores member, MemberInfo other) {
         long asked = millis();
         boolean connected = other.id() == member.id() || member.isConnected(other.id());
-        Caller caller = member.caller(other.id());
+        CallingPeer caller = member.caller(other.id());
         return connected || member.awaitsRepair(other.id())
                 ? member.figures(other)
                         .thenApply(figures ->

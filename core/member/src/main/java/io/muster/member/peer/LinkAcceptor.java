@@ -93,7 +93,7 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
         open.computeIfPresent(from, (_, links) -> links.remove(link) && links.isEmpty() ? null : links);
     }
 
-    Caller caller(long member) {
+    CallingPeer caller(long member) {
         InboundLink link = speaking.get(member);
         String address = "";
         if (link != null && link.getEndPoint().isOpen()) {
@@ -101,7 +101,7 @@ final class LinkAcceptor extends AbstractConnectionFactory implements Connection
                     ? remote.getAddress().getHostAddress()
                     : "";
         }
-        return new Caller(address, losses.recent(member, System.nanoTime()));
+        return new CallingPeer(address, losses.recent(member, System.nanoTime()));
     }
 
     FrameReceiver newReceiver() {

@@ -40,8 +40,8 @@ public interface PeerLinks extends AutoCloseable {
     }
 
     /// What the member's links to this one show.
-    default Caller caller(long member) {
-        return Caller.UNKNOWN;
+    default CallingPeer caller(long member) {
+        return CallingPeer.UNKNOWN;
     }
 
     /// The removed members that keep connecting.

@@ -122,7 +122,7 @@ public final class SocketLinks implements PeerLinks {
     }
 
     @Override
-    public Caller caller(long member) {
+    public CallingPeer caller(long member) {
         return acceptor.caller(member);
     }
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.health.Divergence;
-import io.muster.member.peer.Caller;
+import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.time.Instant;
@@ -39,7 +39,7 @@ class ExaminationTest {
         List<String> open = List.of();
         List<Long> removed = List.of();
         List<String> peerUrls = List.of();
-        Caller caller = Caller.UNKNOWN;
+        CallingPeer caller = CallingPeer.UNKNOWN;
         int target = 2;
 
         Examination.Observed as(long id) {
@@ -113,11 +113,11 @@ class ExaminationTest {
 
     @Test
     void tellsAMovedMemberAndARestartLoopFromAStoppedOne() {
-        String moved = down(new Caller("10.0.0.9", 0)).remedy();
+        String moved = down(new CallingPeer("10.0.0.9", 0)).remedy();
         assertTrue(moved.contains("etcdctl member update 3 http://10.0.0.9:2380."), moved);
-        assertTrue(down(new Caller("", 3)).problem().contains("restart loop"));
-        assertTrue(down(new Caller("", 2)).remedy().startsWith("start its service"));
-        assertEquals("warning restarts 3", findings(third -> third.caller = new Caller("10.0.0.3", 3)));
+        assertTrue(down(new CallingPeer("", 3)).problem().contains("restart loop"));
+        assertTrue(down(new CallingPeer("", 2)).remedy().startsWith("start its service"));
+        assertEquals("warning restarts 3", findings(third -> third.caller = new CallingPeer("10.0.0.3", 3)));
     }
 
     @Test
@@ -128,7 +128,7 @@ class ExaminationTest {
     @Test
     void tellsTheTwoMembersOfAReplacementApart() {
         var old = new Examination.Observed(
-                new MemberInfo(4, "m3", List.of("http://old:2380"), List.of()), false, Caller.UNKNOWN, null, 0, 0);
+                new MemberInfo(4, "m3", List.of("http://old:2380"), List.of()), false, CallingPeer.UNKNOWN, null, 0, 0);
         var members = List.of(new Report().as(1), new Report().as(2), new Report().as(3), old);
         var replacement = new Examination.Replacement(3, 4);
 
@@ -138,7 +138,7 @@ class ExaminationTest {
                         .findings().stream().map(Problem::problem).toList());
     }
 
-    private static Problem down(Caller caller) {
+    private static Problem down(CallingPeer caller) {
         Report third = new Report();
         third.connected = false;
         third.caller = caller;

@@ -4,6 +4,6 @@ package io.muster.member.peer;
 ///
 /// @param address the IP address from which it is connected; empty while it is not
 /// @param recentLosses how many of its links have ended within the last minute
-public record Caller(String address, int recentLosses) {
-    public static final Caller UNKNOWN = new Caller("", 0);
+public record CallingPeer(String address, int recentLosses) {
+    public static final CallingPeer UNKNOWN = new CallingPeer("", 0);
 }
