@@ -34,8 +34,7 @@ final class Departure {
 
     /// Returns when all units are down.
     ///
-    /// @param handOver takes the units that are down while others are still stopping; empty to tell the cluster
-    // nothing
+    /// @param handOver takes the units that are down while others are still stopping; empty to publish nothing
     void run(Optional<Consumer<Set<String>>> handOver) throws IOException {
         Set<String> remaining = new TreeSet<>(local.files().keySet());
         for (String unit : remaining) {
