@@ -1,0 +1,180 @@
+package io.muster.dist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.github.dockerjava.api.exception.NotFoundException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.commonmark.node.FencedCodeBlock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Follows the manual's page on the life cycle of machines, under writes and with fleet units.
+@Tag("system")
+class LifecycleIT extends OnSystemdMachines {
+    private static final int SIZE = 3;
+    private static final int MACHINES = 8;
+    private static final String BEATS = "/var/log/beats";
+
+    /// Each run notes the time while it lasts. All containers have the same clock.
+    private static final String UNIT = """
+            [Service]
+            ExecStart=/bin/sh -c 'while :; do echo %i $$INVOCATION_ID $$(date +%%s%%3N) >>/var/log/beats; sleep 0.5; done'
+            """;
+
+    private static final String WRITES = """
+            n=0
+            until [ -e /tmp/enough ]; do
+                for host in %s; do
+                    n=$((n + 1))
+                    curl -fsS --connect-timeout 0.2 -m 5 -XPUT http://$host:2379/v2/keys/written/$n -d value=$n &&
+                        echo /written/$n >>/tmp/acknowledged
+                    sleep 0.1
+                done
+            done
+            touch /tmp/stopped""";
+
+    private final MarkdownPage page =
+            new MarkdownPage(Path.of(System.getProperty("muster.sources", ".."), "docs/machines/lifecycle.md"));
+    private final Map<Integer, Container> booted = new TreeMap<>();
+
+    private record Run(String unit, long first, long last) {}
+
+    @Test
+    void machinesAreReplacedAddedAndRemoved() {
+        String token = machines.newToken(machines.startDiscovery(), SIZE);
+        // The test cannot wait for as long as a real reboot may take.
+        String userData = printed("#cloud-config")
+                .replace("http://10.0.0.9:8087/TOKEN", token)
+                .replace("join-replace-after: 10m", "join-replace-after: 20s");
+        List<Container> initial = SystemdMachines.bootAll(SIZE, number -> machines.boot(number, userData));
+        IntStream.rangeClosed(1, SIZE).forEach(number -> booted.put(number, initial.get(number - 1)));
+        awaitCluster(1, 2, 3);
+        initial.getFirst().write(Map.of("/root/beat@.service", UNIT));
+        initial.getFirst()
+                .shell("cd /root && fleetctl submit beat@.service && fleetctl start --no-block beat@1 beat@2 beat@3");
+        awaitUnits(1, 2, 3);
+        machines.discovery()
+                .spawn(WRITES.formatted(
+                        addresses(IntStream.rangeClosed(1, MACHINES).toArray())));
+
+        for (int lost = 1; lost <= SIZE; lost++) {
+            machine(lost).kill();
+            booted.put(lost + SIZE, machines.boot(lost + SIZE, userData));
+            awaitCluster(lost + 1, lost + 2, lost + 3);
+            awaitUnits(lost + 1, lost + 2, lost + 3);
+        }
+
+        for (int added = 7; added <= MACHINES; added++) {
+            booted.put(added, machines.boot(added, userData));
+            machine(added).await("curl -sf http://127.0.0.1:2379/v2/keys/written", keys -> keys.contains("/written/"));
+            machine(added).shell(printed("node-agent join"));
+        }
+        awaitCluster(4, 5, 6, 7, 8);
+
+        machine(4).shell(printed("node-agent leave"));
+        machine(5).shell(printed("node-agent leave"));
+        machines.reboot(List.of(machine(4)));
+        machine(4).awaitBoot();
+        assertEquals("0", machine(4).shell("systemctl show -P MainPID etcd2.service"));
+        awaitCluster(6, 7, 8);
+        awaitUnits(6, 7, 8);
+
+        assertNoWriteIsLost();
+        assertNoUnitRanTwice();
+    }
+
+    private void awaitCluster(int... numbers) {
+        Container last = machine(numbers[numbers.length - 1]);
+        last.await(
+                "curl -sf http://127.0.0.1:2379/v2/members | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort | xargs",
+                addresses(numbers)::equals);
+        String check = printed("node-agent status");
+        last.await(check, () -> last.exec("sh", "-ec", check), done -> done.exitCode() == 0);
+    }
+
+    private void awaitUnits(int... numbers) {
+        List<String> hosts = List.of(addresses(numbers).split(" "));
+        machine(numbers[0])
+                .await(
+                        "fleetctl list-units --no-legend --fields=machine,sub",
+                        units -> SIZE
+                                == units.lines()
+                                        .filter(line ->
+                                                hosts.stream().anyMatch(host -> line.endsWith(host + "\trunning")))
+                                        .count());
+    }
+
+    private void assertNoWriteIsLost() {
+        Container writer = machines.discovery();
+        writer.shell("touch /tmp/enough");
+        writer.await("ls /tmp/stopped", "/tmp/stopped"::equals);
+        List<String> acknowledged =
+                writer.shell("cat /tmp/acknowledged").lines().toList();
+        String keys = machine(MACHINES).shell("curl -fsS 'http://127.0.0.1:2379/v2/keys/written?quorum=true'");
+
+        assertTrue(acknowledged.size() > MACHINES, acknowledged::toString);
+        assertEquals(
+                List.of(),
+                acknowledged.stream()
+                        .filter(key -> !keys.contains('"' + key + '"'))
+                        .toList());
+    }
+
+    private void assertNoUnitRanTwice() {
+        Map<String, Run> byInvocation = new HashMap<>();
+        for (Container machine : booted.values()) {
+            beats(machine).lines().map(line -> line.split(" ", -1)).forEach(beat -> {
+                long time = Long.parseLong(beat[2]);
+                byInvocation.merge(
+                        beat[1], new Run(beat[0], time, time), (run, _) -> new Run(run.unit(), run.first(), time));
+            });
+        }
+        List<Run> runs = byInvocation.values().stream()
+                .sorted(Comparator.comparing(Run::unit).thenComparing(Run::first))
+                .toList();
+
+        assertTrue(runs.size() >= 2 * SIZE, runs::toString);
+        for (int i = 1; i < runs.size(); i++) {
+            Run before = runs.get(i - 1);
+            Run after = runs.get(i);
+            assertTrue(!before.unit().equals(after.unit()) || before.last() < after.first(), runs::toString);
+        }
+    }
+
+    // Only whole lines: a unit that is stopped may miss its time.
+    private static String beats(Container machine) {
+        try {
+            return machine.handle()
+                    .copyFileFromContainer(BEATS, file -> new String(file.readAllBytes(), StandardCharsets.UTF_8))
+                    .replaceAll("(?m)^(?!\\d \\w+ \\d{13}$).*\\n?", "");
+        } catch (NotFoundException _) {
+            return "";
+        }
+    }
+
+    private Container machine(int number) {
+        return Objects.requireNonNull(booted.get(number));
+    }
+
+    private String addresses(int[] numbers) {
+        return IntStream.of(numbers).mapToObj(machines::address).sorted().collect(Collectors.joining(" "));
+    }
+
+    private String printed(String start) {
+        return page.codeBlocks().stream()
+                .map(FencedCodeBlock::getLiteral)
+                .filter(block -> block.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+    }
+}
