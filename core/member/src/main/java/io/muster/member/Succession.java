@@ -85,7 +85,7 @@ final class Succession {
     private void releaseSlots(MemberInfo old, MemberInfo successor) {
         for (Reboots.Slot slot : Reboots.of(store::look).slots()) {
             if (slot.isOf(old) && !slot.isOf(successor)) {
-                var _ = new RebootLock(keyspace::submit, keyspace::get, slot.group()).release(slot.holder());
+                var _ = new RebootLock(keyspace::submit, keyspace::get, slot.lock()).release(slot.holder());
             }
         }
     }

@@ -128,7 +128,7 @@ record LeaveApi(MemberView member, BooleanSupplier open) {
         Keyspace keyspace = member.keyspace();
         for (Reboots.Slot slot : Reboots.of(member::look).slots()) {
             if ((slot.isOf(leaving) || slot.holder().equals(machine))
-                    && new RebootLock(keyspace::submit, keyspace::get, slot.group())
+                    && new RebootLock(keyspace::submit, keyspace::get, slot.lock())
                                     .release(slot.holder())
                                     .join()
                             instanceof LockOutcome.Refused refused

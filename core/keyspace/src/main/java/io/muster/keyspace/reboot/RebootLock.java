@@ -42,10 +42,23 @@ public final class RebootLock {
             Function<KeyCommand, CompletableFuture<Outcome>> submit,
             Function<Read, CompletableFuture<Outcome>> get,
             String group) {
+        this(submit, get, keyOf(segment(group)));
+    }
+
+    /// The lock at a key of [#keyOf].
+    public RebootLock(
+            Function<KeyCommand, CompletableFuture<Outcome>> submit,
+            Function<Read, CompletableFuture<Outcome>> get,
+            Key key) {
         this.submit = submit;
         this.get = get;
-        this.key = (group.isEmpty() ? ALL : GROUPS.child(segment(group))).child("semaphore");
+        this.key = key;
         this.safeguard = new Safeguard(submit, get);
+    }
+
+    /// The key of a group whose name is encoded as a [#segment].
+    static Key keyOf(String group) {
+        return (group.isEmpty() ? ALL : GROUPS.child(group)).child("semaphore");
     }
 
     /// The key that holds this lock.

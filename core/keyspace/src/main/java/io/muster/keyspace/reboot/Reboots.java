@@ -4,8 +4,6 @@ import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.membership.MemberInfo;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,9 +16,9 @@ public record Reboots(List<Slot> slots) {
 
     /// One machine's slot.
     ///
-    /// @param group as [RebootLock] takes it
+    /// @param lock the key of its lock
     /// @param members the IDs that the holder has noted; empty if it has no member or uses another client
-    public record Slot(String group, String holder, Set<String> members) {
+    public record Slot(Key lock, String holder, Set<String> members) {
         /// The packaged units name a member after its machine.
         public boolean isOf(MemberInfo member) {
             return members.contains(member.hexId()) || holder.equals(member.name());
@@ -41,7 +39,7 @@ public record Reboots(List<Slot> slots) {
                         ? note.node().value()
                         : null;
                 slots.add(new Slot(
-                        decode(lock.group()),
+                        RebootLock.keyOf(lock.group()),
                         holder,
                         noted == null ? Set.of() : Set.copyOf(List.of(noted.split(",")))));
             }
@@ -54,13 +52,5 @@ public record Reboots(List<Slot> slots) {
         return slots.stream()
                 .anyMatch(slot -> slot.isOf(member)
                         || (slot.members().isEmpty() && all.stream().noneMatch(slot::isOf)));
-    }
-
-    private static String decode(String group) {
-        try {
-            return URLDecoder.decode(group, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException _) {
-            return group;
-        }
     }
 }
