@@ -34,8 +34,10 @@ record AddressDetection(TargetSystem target, Interfaces interfaces) {
     }
 
     /// @param given by options and the platform
+    /// @param suggested by the platform, in place of the interfaces
     /// @param environment of this process, which overrides /etc/environment
-    Detected complete(UserData data, Addresses given, Map<String, String> environment, PrintWriter err)
+    Detected complete(
+            UserData data, Addresses given, Addresses suggested, Map<String, String> environment, PrintWriter err)
             throws IOException, InterruptedException {
         String recordFile = target.workspace() + "/detected-addresses";
         Map<String, String> previous = variables(recordFile);
@@ -45,7 +47,11 @@ record AddressDetection(TargetSystem target, Interfaces interfaces) {
         known.values().removeIf(String::isEmpty);
         known.putAll(given.environment());
 
-        Map<String, String> detected = new TreeMap<>();
+        Map<String, String> detected = new TreeMap<>(suggested.environment());
+        detected.keySet().removeAll(known.keySet());
+        keepPrevious(detected, previous);
+        known.putAll(detected);
+        Map<String, String> found = new TreeMap<>();
         boolean needsPublic = !known.containsKey(PUBLIC) && uses(data, "$public_ipv4", PUBLIC);
         if (needsPublic || (!known.containsKey(PRIVATE) && uses(data, "$private_ipv4", PRIVATE))) {
             List<String> local = new ArrayList<>(interfaces.addresses());
@@ -53,29 +59,29 @@ record AddressDetection(TargetSystem target, Interfaces interfaces) {
             local.sort(Comparator.comparing((String address) ->
                     !address.equals(known.getOrDefault(PRIVATE, previous.getOrDefault(PRIVATE, "")))));
             if (!local.isEmpty()) {
-                detected.put(PRIVATE, local.getFirst());
+                found.put(PRIVATE, local.getFirst());
                 if (needsPublic) {
-                    detected.put(
+                    found.put(
                             PUBLIC,
                             local.stream()
                                     .filter(AddressDetection::isPublic)
                                     .findFirst()
                                     .orElse(local.getFirst()));
                 }
-                detected.keySet().removeAll(known.keySet());
+                found.keySet().removeAll(known.keySet());
             }
         }
         StringBuilder text = new StringBuilder();
-        detected.forEach((name, address) -> {
-            err.println("%s=%s is taken from the network interface%s"
-                    .formatted(
-                            name,
-                            address,
-                            name.equals(PRIVATE) && isPublic(address)
-                                    ? "; it is not a private address, so use a firewall or TLS"
-                                    : ""));
-            text.append(name).append('=').append(address).append('\n');
-        });
+        found.forEach((name, address) -> err.println("%s=%s is taken from the network interface%s"
+                .formatted(
+                        name,
+                        address,
+                        name.equals(PRIVATE) && isPublic(address)
+                                ? "; it is not a private address, so use a firewall or TLS"
+                                : "")));
+        detected.putAll(found);
+        detected.forEach(
+                (name, address) -> text.append(name).append('=').append(address).append('\n'));
         known.putAll(detected);
         return new Detected(
                 Addresses.of(known),
@@ -87,6 +93,17 @@ record AddressDetection(TargetSystem target, Interfaces interfaces) {
                                 0644,
                                 null,
                                 "addresses of the network interface")));
+    }
+
+    // A member stays at its address for as long as the machine has it.
+    private void keepPrevious(Map<String, String> suggested, Map<String, String> previous)
+            throws IOException, InterruptedException {
+        for (Map.Entry<String, String> entry : suggested.entrySet()) {
+            String before = previous.getOrDefault(entry.getKey(), entry.getValue());
+            if (!before.equals(entry.getValue()) && interfaces.addresses().contains(before)) {
+                entry.setValue(before);
+            }
+        }
     }
 
     private static boolean isPublic(String address) {

@@ -21,6 +21,7 @@ import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.FindingCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -80,10 +81,17 @@ record BootRequest(
         FetchResult fetched = FetchResult.from(source);
         Metadata metadata = scope == Scope.ALL ? fetched.metadata() : Metadata.NONE;
         UserData data = options.fillToken(fetched.data(), source.name());
-        Addresses platform = fetched.metadata().addresses();
+        Addresses platform =
+                source.suggestsAddresses() ? Addresses.NONE : fetched.metadata().addresses();
+        Addresses suggested = source.suggestsAddresses() ? fetched.metadata().addresses() : Addresses.NONE;
+        Map<String, String> variables = new HashMap<>(System.getenv());
+        suggested
+                .environment()
+                .forEach(
+                        (name, address) -> variables.merge(name, address, (own, other) -> own.isEmpty() ? other : own));
         AddressDetection.Detected detected = detection.isPresent()
-                ? detection.get().complete(data, options.addresses(platform, Map.of()), System.getenv(), err)
-                : new AddressDetection.Detected(options.addresses(platform, System.getenv()), List.of());
+                ? detection.get().complete(data, options.addresses(platform, Map.of()), suggested, System.getenv(), err)
+                : new AddressDetection.Detected(options.addresses(platform, variables), List.of());
         Addresses addresses = detected.addresses();
         Parsed parsed = CloudConfigParser.parse(data, scope, addresses);
         parsed.report().lines(source.name()).forEach(err::println);

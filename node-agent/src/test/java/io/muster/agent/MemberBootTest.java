@@ -100,6 +100,22 @@ class MemberBootTest extends BootFixture {
         assertAdvertises("203.0.113.1");
     }
 
+    @Test
+    void ec2MetadataMovesNoMember() throws Exception {
+        bootFromDrive(MEMBER);
+        write(EC2, "{\"local-ipv4\": \"10.1.1.1\"}");
+        boot();
+        assertAdvertises("10.0.0.7");
+
+        interfaces = List.of("10.0.0.8");
+        boot();
+        assertAdvertises("10.1.1.1");
+
+        write("etc/environment", "COREOS_PRIVATE_IPV4=10.2.2.2\n");
+        boot();
+        assertAdvertises("10.2.2.2");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"{", "{\"local-ipv4\": \"\"}", "{\"local-ipv4\": \"a\\nb\"}", "{\"local-ipv4\": null}"})
     void unusableEc2MetadataLeavesTheAddressToTheInterfaces(String json) throws Exception {

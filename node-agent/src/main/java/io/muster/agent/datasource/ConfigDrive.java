@@ -40,6 +40,12 @@ public record ConfigDrive(Path folder) implements Datasource {
         return new Metadata(Json.string(data, "hostname"), keys, addresses(), network(data));
     }
 
+    // Earlier releases did not read them, and an upgrade must not move a member.
+    @Override
+    public boolean suggestsAddresses() {
+        return true;
+    }
+
     /// The addresses, which only the drive's EC2 metadata has. It is optional, so a damaged file gives none.
     private Addresses addresses() throws InterruptedException {
         for (String version : List.of("latest", "2009-04-04")) {

@@ -26,6 +26,11 @@ public interface Datasource {
     /// The user-data, possibly compressed, or no bytes when there is none.
     byte[] userData() throws FetchFailed, InterruptedException;
 
+    /// Whether the addresses in the meta-data apply only where the machine has no others.
+    default boolean suggestsAddresses() {
+        return false;
+    }
+
     /// The meta-data of the platform.
     default Metadata metadata() throws FetchFailed, InterruptedException {
         return Metadata.NONE;
