@@ -98,6 +98,26 @@ class SelfHealingTest {
     }
 
     @Test
+    void aNewMachineReplacesItsNamesakeThatRegisteredAndNeverStarted() throws Exception {
+        String token = service.newToken(3);
+        String registration = URI.create(token).getPath() + "/c";
+        service.send("PUT", registration, "value=" + nodes.place("c").registration());
+        var first = nodes.run(nodes.place("a"), token, AUTO);
+        founded(nodes.run(nodes.place("b"), token, AUTO));
+        MemberView view = founded(first).view();
+        Eventually.await(
+                "two names",
+                () -> view.members().stream()
+                                .filter(member -> !member.name().isEmpty())
+                                .count()
+                        == 2);
+
+        founded(nodes.run(nodes.place("c"), token, AUTO));
+
+        awaitVoters(founded(first), "a", "b", "c");
+    }
+
+    @Test
     void aRemovalLeavesAVacancyAndLeavingDoesNot() throws Exception {
         String token = service.newToken(3);
         List<KeyspaceServer> members = bootstrap(token, List.of(nodes.place("a"), nodes.place("b"), nodes.place("c")));

@@ -43,22 +43,24 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
     private record Planned(JoinPlan plan, Admission admission) {}
 
     JoinPlan plan(Candidate candidate) throws NotAdmitted {
-        return prepare(candidate, rules -> rules.place(candidate)).plan();
+        return prepare(new Applicant(candidate), rules -> rules.place(candidate))
+                .plan();
     }
 
     JoinPlan plan(Applicant applicant) throws NotAdmitted {
-        return prepare(applicant.candidate(), rules -> rules.place(applicant)).plan();
+        return prepare(applicant, rules -> rules.place(applicant)).plan();
     }
 
     Admitted commit(JoinOrder order) throws NotAdmitted {
-        return commit(prepare(order.candidate(), rules -> rules.place(order.candidate())), order.plan());
+        return commit(prepare(new Applicant(order.candidate()), rules -> rules.place(order.candidate())), order.plan());
     }
 
     Admitted commit(AutoOrder order) throws NotAdmitted {
-        return commit(prepare(order.applicant().candidate(), rules -> rules.place(order.applicant())), order.plan());
+        return commit(prepare(order.applicant(), rules -> rules.place(order.applicant())), order.plan());
     }
 
-    private Planned prepare(Candidate candidate, Function<JoinRules, JoinOffer> offer) throws NotAdmitted {
+    private Planned prepare(Applicant applicant, Function<JoinRules, JoinOffer> offer) throws NotAdmitted {
+        Candidate candidate = applicant.candidate();
         if (!new QuorumProbe(member).agrees().join()) {
             throw new NotAdmitted(
                     503,
@@ -66,7 +68,7 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
         }
         List<MemberInfo> members = member.members();
         JoinRules rules = member.joinRules();
-        for (MemberInfo match : rules.matching(candidate)) {
+        for (MemberInfo match : rules.matching(applicant)) {
             if (isLive(match, members)) {
                 throw new NotAdmitted(
                         409,

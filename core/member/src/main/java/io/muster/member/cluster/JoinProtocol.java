@@ -53,7 +53,13 @@ public final class JoinProtocol {
     /// A server with `--join auto`, which never raises the target size.
     ///
     /// @param replaceAfterMillis how long any member must have been unreachable to be replaced; 0 for never
-    public record Applicant(Candidate candidate, long replaceAfterMillis) {}
+    /// @param initialId the initial member with its name, if that has never started; otherwise 0
+    public record Applicant(Candidate candidate, long replaceAfterMillis, long initialId) {
+        /// A server that replaces only a member with its name or peer URL.
+        public Applicant(Candidate candidate) {
+            this(candidate, 0, 0);
+        }
+    }
 
     /// The request of an [Applicant] to carry out a plan.
     public record AutoOrder(Applicant applicant, JoinPlan plan) {}

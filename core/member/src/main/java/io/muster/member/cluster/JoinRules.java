@@ -39,8 +39,10 @@ public record JoinRules(
     public static final Duration REBOOT_TIMEOUT = Duration.ofMinutes(15);
 
     /// The members that have a server's name or peer URL. The caller must check that none of them runs.
-    public List<MemberInfo> matching(Candidate candidate) {
-        List<Long> ids = ids(candidate);
+    public List<MemberInfo> matching(Applicant applicant) {
+        Candidate candidate = applicant.candidate();
+        List<Long> ids = new ArrayList<>(ids(candidate));
+        ids.add(applicant.initialId());
         return members.present().values().stream()
                 .filter(member -> candidate.matches(member) || (member.name().isEmpty() && ids.contains(member.id())))
                 .toList();
@@ -48,16 +50,17 @@ public record JoinRules(
 
     /// For `--join URL`, which adds a member if it replaces none.
     public JoinOffer place(Candidate candidate) {
-        return place(candidate, true, Duration.ZERO);
+        return place(new Applicant(candidate), true);
     }
 
     /// For `--join auto`.
     public JoinOffer place(Applicant applicant) {
-        return place(applicant.candidate(), false, Duration.ofMillis(applicant.replaceAfterMillis()));
+        return place(applicant, false);
     }
 
-    private JoinOffer place(Candidate candidate, boolean grows, Duration replaceAfter) {
-        List<MemberInfo> matching = matching(candidate);
+    private JoinOffer place(Applicant applicant, boolean grows) {
+        Candidate candidate = applicant.candidate();
+        List<MemberInfo> matching = matching(applicant);
         Optional<MemberInfo> newcomer = newcomer();
         boolean ownAttempt = newcomer.filter(matching::contains).isPresent();
         List<MemberInfo> others = members.present().values().stream()
@@ -70,7 +73,7 @@ public record JoinRules(
                             + " have this name or peer URL; remove the lost ones with etcdctl member remove");
         }
         Optional<MemberInfo> predecessor = cluster.plan().predecessor(members);
-        Optional<MemberInfo> absent = longestAbsent(others, replaceAfter);
+        Optional<MemberInfo> absent = longestAbsent(others, Duration.ofMillis(applicant.replaceAfterMillis()));
         // A predecessor that has returned may be needed for the quorum until another member is replaced.
         boolean overtaken = absent.isPresent()
                 && predecessor.filter(old -> !absences.containsKey(old.id())).isPresent();

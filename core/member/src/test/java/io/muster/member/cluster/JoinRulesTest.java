@@ -103,7 +103,7 @@ class JoinRulesTest {
         assertInstanceOf(JoinOffer.Full.class, auto("d", "d"));
 
         absences.put(2L, AFTER);
-        assertInstanceOf(JoinOffer.Full.class, rules().place(new Applicant(candidate("d", "d"), 0)));
+        assertInstanceOf(JoinOffer.Full.class, rules().place(new Applicant(candidate("d", "d"))));
         assertEquals(2, admission(auto("d", "d")).replaces());
     }
 
@@ -177,7 +177,7 @@ class JoinRulesTest {
     }
 
     private JoinOffer auto(String name, String host) {
-        return rules().place(new Applicant(candidate(name, host), AFTER.toMillis()));
+        return rules().place(new Applicant(candidate(name, host), AFTER.toMillis(), 0));
     }
 
     private static Candidate candidate(String name, String host) {

@@ -62,19 +62,27 @@ public final class AutoJoin {
             throw new StartFailure(
                     "cannot join: the running cluster was bootstrapped with other members or another --initial-cluster-token; to join it, set --initial-cluster-state=existing, or name client URLs in --join");
         }
+        long unstarted = initial.named(config.name())
+                .map(MemberInfo::id)
+                .filter(id -> members.stream()
+                        .anyMatch(
+                                member -> member.id() == id && member.name().isEmpty() && !self.sharesUrlWith(member)))
+                .orElse(0L);
         return Optional.of(
-                join(config, settings, seen, listed || members.stream().anyMatch(self::matches), tls));
+                join(config, settings, seen, listed || members.stream().anyMatch(self::matches), unstarted, tls));
     }
 
     /// @param expected whether the cluster knows this server's name or peer URL, or once did
+    /// @param unstarted the initial member with this name, if it has never started; otherwise 0
     private static StartRole join(
-            ServerConfig config, JoinSettings settings, Sighting seen, boolean expected, ClientTls tls)
+            ServerConfig config, JoinSettings settings, Sighting seen, boolean expected, long unstarted, ClientTls tls)
             throws StartFailure, InterruptedException {
         // Without a target size in the log, such a server gets a place as in earlier releases.
-        boolean grows =
-                expected && seen.responses().stream().allMatch(found -> found.version() < MemberPlan.CLUSTER_VERSION);
+        boolean grows = expected
+                && unstarted == 0
+                && seen.responses().stream().allMatch(found -> found.version() < MemberPlan.CLUSTER_VERSION);
         boolean mayFallBack = config.mode() == ServerMode.MEMBER_ELSE_PROXY;
-        try (Joiner joiner = Joiner.open(config, settings, grows, tls)) {
+        try (Joiner joiner = Joiner.open(config, settings, grows, unstarted, tls)) {
             if (mayFallBack && !expected) {
                 // As a proxy, it serves its clients while it waits.
                 return joiner.once(seen.endpoints(config))

@@ -15,7 +15,6 @@ import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.JoinProtocol.Admitted;
 import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.AutoOrder;
-import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
 import java.io.IOException;
@@ -34,8 +33,6 @@ final class JoinClient implements AutoCloseable {
 
     private final WebClient http;
     private final Map<String, String> headers;
-    private final boolean grows;
-    private final long replaceAfterMillis;
 
     /// A request that has failed at one endpoint.
     static final class Declined extends Exception {
@@ -64,10 +61,7 @@ final class JoinClient implements AutoCloseable {
         }
     }
 
-    /// @param grows whether to ask for an additional place if none is open
-    JoinClient(JoinSettings settings, boolean grows, TlsRules ofClients) throws StartFailure {
-        this.grows = grows;
-        this.replaceAfterMillis = settings.replaceAfter().toMillis();
+    JoinClient(JoinSettings settings, TlsRules ofClients) throws StartFailure {
         try {
             // The allowed names are those of clients, not of servers.
             var rules = new TlsRules(ofClients.protocols(), ofClients.crl(), List.of(), List.of());
@@ -81,24 +75,22 @@ final class JoinClient implements AutoCloseable {
                 : Map.of("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
     }
 
-    JoinPlan plan(String endpoint, Candidate candidate) throws Declined, InterruptedException {
+    /// @param grows whether to ask for an additional place if none is open
+    JoinPlan plan(String endpoint, Applicant self, boolean grows) throws Declined, InterruptedException {
         return grows
-                ? post(endpoint, JoinProtocol.PLAN, candidate, JoinPlan.class, PLAN_TIMEOUT)
-                : post(endpoint, JoinProtocol.AUTO_PLAN, applicant(candidate), JoinPlan.class, PLAN_TIMEOUT);
+                ? post(endpoint, JoinProtocol.PLAN, self.candidate(), JoinPlan.class, PLAN_TIMEOUT)
+                : post(endpoint, JoinProtocol.AUTO_PLAN, self, JoinPlan.class, PLAN_TIMEOUT);
     }
 
-    Admitted commit(String endpoint, Candidate candidate, JoinPlan plan) throws Declined, InterruptedException {
-        Record order = grows ? new JoinOrder(candidate, plan) : new AutoOrder(applicant(candidate), plan);
+    Admitted commit(String endpoint, Applicant self, boolean grows, JoinPlan plan)
+            throws Declined, InterruptedException {
+        Record order = grows ? new JoinOrder(self.candidate(), plan) : new AutoOrder(self, plan);
         return post(
                 endpoint,
                 grows ? JoinProtocol.COMMIT : JoinProtocol.AUTO_COMMIT,
                 order,
                 Admitted.class,
                 COMMIT_TIMEOUT);
-    }
-
-    private Applicant applicant(Candidate candidate) {
-        return new Applicant(candidate, replaceAfterMillis);
     }
 
     @Override
@@ -112,7 +104,7 @@ final class JoinClient implements AutoCloseable {
                 WebRequest.of("POST", URI.create(endpoint + path), "application/json", JoinProtocol.write(message));
         try {
             WebResponse<byte[]> response = http.send(request.with(headers).within(timeout), MAX_BYTES);
-            if (response.status() == 404 && !grows) {
+            if (response.status() == 404 && path.equals(JoinProtocol.AUTO_PLAN)) {
                 throw new Declined(endpoint, "the members run a release that fills no vacancy", JoinProtocol.NO_PLACE);
             }
             if (response.status() != 200) {

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.VersionGuard;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.JoinProtocol.Admitted;
+import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinPlan;
 import io.muster.member.cluster.Membership;
@@ -43,7 +44,8 @@ public final class Joiner implements AutoCloseable {
     static final int CONFLICT = 75;
 
     private final ServerConfig config;
-    private final Candidate self;
+    private final Applicant self;
+    private final boolean grows;
     private final JoinClient client;
     private final WebClient peers;
     private String state = "";
@@ -57,9 +59,10 @@ public final class Joiner implements AutoCloseable {
         record NoPlace(String reason) implements Result {}
     }
 
-    private Joiner(ServerConfig config, JoinClient client, WebClient peers) {
+    private Joiner(ServerConfig config, Applicant self, boolean grows, JoinClient client, WebClient peers) {
         this.config = config;
-        this.self = new Candidate(config.name(), config.peerUrls());
+        this.self = self;
+        this.grows = grows;
         this.client = client;
         this.peers = peers;
     }
@@ -67,7 +70,7 @@ public final class Joiner implements AutoCloseable {
     /// Returns once the cluster at the URLs of `--join` has added this server.
     public static StartRole.Member join(ServerConfig config, JoinSettings settings, ClientTls toPeers)
             throws StartFailure, InterruptedException {
-        try (Joiner joiner = open(config, settings, true, toPeers)) {
+        try (Joiner joiner = open(config, settings, true, 0, toPeers)) {
             return switch (joiner.await(settings.endpoints())) {
                 case Result.Joined(StartRole.Member member) -> member;
                 case Result.NoPlace(String reason) -> throw refusal(reason);
@@ -76,11 +79,15 @@ public final class Joiner implements AutoCloseable {
     }
 
     /// @param grows whether this server may raise the target size
-    static Joiner open(ServerConfig config, JoinSettings settings, boolean grows, ClientTls toPeers)
+    /// @param initialId see [Applicant]
+    static Joiner open(ServerConfig config, JoinSettings settings, boolean grows, long initialId, ClientTls toPeers)
             throws StartFailure {
-        JoinClient client =
-                new JoinClient(settings, grows, config.tls().clients().rules());
-        return new Joiner(config, client, BootstrapHttp.toPeers(toPeers));
+        var self = new Applicant(
+                new Candidate(config.name(), config.peerUrls()),
+                settings.replaceAfter().toMillis(),
+                initialId);
+        JoinClient client = new JoinClient(settings, config.tls().clients().rules());
+        return new Joiner(config, self, grows, client, BootstrapHttp.toPeers(toPeers));
     }
 
     /// Waits for as long as the cluster is unreachable, has no quorum or admits another server.
@@ -153,7 +160,7 @@ public final class Joiner implements AutoCloseable {
         List<JoinClient.Declined> failures = new ArrayList<>();
         for (String endpoint : endpoints) {
             try {
-                plans.put(endpoint, client.plan(endpoint, self));
+                plans.put(endpoint, client.plan(endpoint, self, grows));
             } catch (JoinClient.Declined e) {
                 failures.add(e);
             }
@@ -224,7 +231,7 @@ public final class Joiner implements AutoCloseable {
             }
         }
         try {
-            Admitted admitted = client.commit(endpoint, self, plan);
+            Admitted admitted = client.commit(endpoint, self, grows, plan);
             LOG.info(
                     "added to cluster {} as member {}{}",
                     Long.toHexString(plan.clusterId()),
@@ -245,7 +252,7 @@ public final class Joiner implements AutoCloseable {
             // After readdress, another member may have taken over the URL.
             case PeerProbe.Responding(String _, RunningCluster found) ->
                 found.clusterId() == plan.clusterId() && (found.memberId() == 0 || found.memberId() == plan.replaces());
-            case PeerProbe.Unverified _ -> !self.peerUrls().contains(probe.url());
+            case PeerProbe.Unverified _ -> !config.peerUrls().contains(probe.url());
             case PeerProbe.Unreachable _ -> false;
         };
     }

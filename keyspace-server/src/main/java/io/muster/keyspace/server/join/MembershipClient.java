@@ -63,7 +63,7 @@ public final class MembershipClient implements AutoCloseable {
                 login.isEmpty() ? config.join().map(JoinSettings::login).orElse("") : login,
                 config.join().map(JoinSettings::tls).orElseGet(() -> outgoing(clients)),
                 Duration.ZERO);
-        this.client = new JoinClient(settings, true, clients.rules());
+        this.client = new JoinClient(settings, clients.rules());
     }
 
     /// The client URLs of the other members, according to the peers that the server's data directory names.

@@ -40,7 +40,7 @@ public final class PlaceSearch implements PlaceSource {
             throws StartFailure {
         this.config = config;
         this.lookup = lookup;
-        this.joiner = Joiner.open(config, settings, false, toPeers);
+        this.joiner = Joiner.open(config, settings, false, 0, toPeers);
         this.peers = BootstrapHttp.toPeers(toPeers);
     }
 

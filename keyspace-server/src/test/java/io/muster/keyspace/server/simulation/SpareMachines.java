@@ -92,7 +92,7 @@ final class SpareMachines {
         waiting++;
         String name = "spare" + booted;
         var candidate = new Candidate(name, List.of("http://" + name + ":2380"));
-        ask(new Applicant(candidate, replaceAfterMillis), TimeUnit.MILLISECONDS.toNanos(startMillis));
+        ask(new Applicant(candidate, replaceAfterMillis, 0), TimeUnit.MILLISECONDS.toNanos(startMillis));
     }
 
     /// Ends a machine until the recovery, unless the quorum could end with it.
