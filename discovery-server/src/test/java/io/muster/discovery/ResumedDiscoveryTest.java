@@ -104,6 +104,25 @@ class ResumedDiscoveryTest {
     }
 
     @Test
+    void memberWithoutDataCannotConfirmThatAnotherNeverStarted() throws Exception {
+        TokenKind.Issued token = TokenKind.V3.issue(service, nodes, 3);
+        Place late = nodes.place("late");
+        registerAndStop(late, token);
+        Place a = nodes.place("a");
+        var first = nodes.run(a, token.flags());
+        KeyspaceServer second = founded(nodes.run(nodes.place("b"), token.flags()));
+        awaitNames(second, "", "a", "b");
+        founded(first).close();
+        second.close();
+        founded(nodes.run(late, token.flags()));
+
+        String message =
+                refusal(nodes.run(new Place("a", directory.resolve("wiped"), a.client(), a.peer()), token.flags()));
+
+        assertTrue(message.contains("has previously registered with the full token"), message);
+    }
+
+    @Test
     void registrationSurvivesAStartWithAnotherToken() throws Exception {
         TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 2);
         Place a = nodes.place("a");

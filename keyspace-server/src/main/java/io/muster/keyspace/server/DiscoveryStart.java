@@ -148,7 +148,8 @@ final class DiscoveryStart {
                         listed.isEmpty() ? "has been removed from its cluster" : "has already been bootstrapped"));
             }
         }
-        return recorded || !running.isEmpty()
+        // A member that has just started for the first time knows nothing of the cluster's past.
+        return recorded || running.stream().anyMatch(RunningCluster::hasStarted)
                 ? Optional.empty()
                 : Optional.of(
                         DiscoveryFailure.ofLostMember(config, self, "has previously registered with the full token"));
