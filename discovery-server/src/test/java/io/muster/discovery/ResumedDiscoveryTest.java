@@ -1,5 +1,6 @@
 package io.muster.discovery;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static io.muster.discovery.LocalNodes.founded;
 import static io.muster.discovery.LocalNodes.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -148,14 +149,15 @@ class ResumedDiscoveryTest {
         assertFalse(token.listing().call().contains(moved.peerUrl()));
     }
 
-    @Test
-    void memberWithANewAddressUpdatesItOnceTheOthersRun() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"--enable-v2=true", "--enable-v2=false"})
+    void memberWithANewAddressUpdatesItOnceTheOthersRun(String api) throws Exception {
         TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 3);
         registerAndStop(nodes.place("a"), token);
 
-        var moved = nodes.run(nodes.place("a"), token.flags());
-        var _ = nodes.run(nodes.place("b"), token.flags());
-        KeyspaceServer c = founded(nodes.run(nodes.place("c"), token.flags()));
+        var moved = nodes.run(nodes.place("a"), token.flags(api));
+        var _ = nodes.run(nodes.place("b"), token.flags(api));
+        KeyspaceServer c = founded(nodes.run(nodes.place("c"), token.flags(api)));
 
         awaitNames(c, "a", "b", "c");
         founded(moved);

@@ -55,6 +55,7 @@ final class DiscoveryStart {
                         throw new StartFailure(objection.get());
                     }
                 }
+                updateAddress(initial, self).ifPresent(new PeerUrlUpdate(config, self)::advise);
                 yield member(initial, self);
             }
             case JoinResult.Refused refused
@@ -73,7 +74,16 @@ final class DiscoveryStart {
             return Optional.empty();
         }
         MemberInfo self = registered(initial);
-        return objection(initial, self, true).isPresent() ? Optional.empty() : Optional.of(member(initial, self));
+        if (objection(initial, self, true).isPresent()) {
+            return Optional.empty();
+        }
+        Optional<String> failure = updateAddress(initial, self);
+        // A join has the credentials that the update lacks, and replaces the initial member with this name.
+        if (failure.isPresent() && initial.members().size() > 2 && self.name().equals(config.name())) {
+            return Optional.empty();
+        }
+        failure.ifPresent(new PeerUrlUpdate(config, self)::advise);
+        return Optional.of(member(initial, self));
     }
 
     private Set<String> ownIds() throws StartFailure {
@@ -117,12 +127,17 @@ final class DiscoveryStart {
         return !Set.copyOf(self.peerUrls()).equals(Set.copyOf(config.peerUrls()));
     }
 
-    private StartRole member(InitialCluster initial, MemberInfo self) throws InterruptedException {
-        if (hasMoved(self) && initial.members().size() > 2) {
-            new PeerUrlUpdate(config, self).send(() -> running(initial, self, ClusterLookup.published(config, 1)));
-        } else if (hasMoved(self)) {
-            new PeerUrlUpdate(config, self).advise("the others have no quorum without it");
+    /// Returns why the cluster still lists another peer URL.
+    private Optional<String> updateAddress(InitialCluster initial, MemberInfo self) throws InterruptedException {
+        if (!hasMoved(self)) {
+            return Optional.empty();
         }
+        return initial.members().size() > 2
+                ? new PeerUrlUpdate(config, self).send(() -> running(initial, self, ClusterLookup.published(config, 1)))
+                : Optional.of("the others have no quorum without it");
+    }
+
+    private StartRole member(InitialCluster initial, MemberInfo self) {
         return new StartRole.Member(Membership.ofFounder(config.member(self.id()), initial));
     }
 

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Tells a new cluster the peer URLs of an initial member whose address has changed since it registered. The cluster
-/// cannot reach it otherwise, and knows no name by which `--join` could replace it.
+/// cannot reach it otherwise.
 ///
 /// @param self the member as it has registered
 record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
@@ -37,21 +37,21 @@ record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
         List<RunningCluster> ask() throws InterruptedException;
     }
 
-    /// Waits until the others have formed the cluster, and updates the member. Logs the remedy if they refuse.
-    void send(Others others) throws InterruptedException {
+    /// Waits until the others have formed the cluster, and updates the member. Returns why they refuse.
+    Optional<String> send(Others others) throws InterruptedException {
         String failure = "no member responds";
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             for (String endpoint : awaitEndpoints(others)) {
                 Optional<String> failed = put(endpoint);
                 if (failed.isEmpty()) {
                     LOG.info("changed this member's peer URLs from {} to {}", self.peerUrls(), config.peerUrls());
-                    return;
+                    return failed;
                 }
                 failure = endpoint + ": " + failed.get();
             }
             Thread.sleep(PAUSE);
         }
-        advise(failure);
+        return Optional.of(failure);
     }
 
     /// Logs the command that makes the update.
@@ -87,13 +87,14 @@ record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
 
     /// Returns the reason of a failure.
     private Optional<String> put(String endpoint) throws InterruptedException {
-        String body = "{\"peerURLs\":[\"" + String.join("\",\"", config.peerUrls()) + "\"]}";
+        String urls = "\"peerURLs\":[\"" + String.join("\",\"", config.peerUrls()) + "\"]}";
         try (WebClient http = BootstrapHttp.toPeers(tls())) {
-            URI url = URI.create(endpoint + "/v2/members/" + self.hexId());
-            int status = http.send(
-                            WebRequest.of("PUT", url, "application/json", body).within(TIMEOUT))
-                    .status();
-            return status == 204 ? Optional.empty() : Optional.of("HTTP status " + status);
+            int status = send(http, "PUT", endpoint + "/v2/members/" + self.hexId(), "{" + urls);
+            if (status == 404) {
+                String id = "{\"ID\":\"" + Long.toUnsignedString(self.id()) + "\",";
+                status = send(http, "POST", endpoint + "/v3/cluster/member/update", id + urls);
+            }
+            return status / 100 == 2 ? Optional.empty() : Optional.of("HTTP status " + status);
         } catch (RequestFailure e) {
             return Optional.of(e.reason());
         } catch (UnusableTls e) {
@@ -101,6 +102,12 @@ record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
         } catch (IllegalArgumentException e) {
             return Optional.of("it is not a client URL");
         }
+    }
+
+    private static int send(WebClient http, String method, String url, String body)
+            throws RequestFailure, InterruptedException {
+        return http.send(WebRequest.of(method, URI.create(url), "application/json", body).within(TIMEOUT))
+                .status();
     }
 
     private ClientTls tls() throws UnusableTls {

@@ -126,9 +126,7 @@ public final class AutoJoin {
             return false;
         }
         List<MemberInfo> own = members.stream()
-                .filter(member -> config.joining()
-                        ? self.sharesUrlWith(member)
-                        : member.id() == founder.get().id())
+                .filter(member -> self.sharesUrlWith(member) && (config.joining() || member.id() == founder.get().id()))
                 .toList();
         return !own.isEmpty() && own.stream().allMatch(member -> member.name().isEmpty());
     }
