@@ -78,6 +78,30 @@ class CurrentAddressesTest {
     }
 
     @Test
+    void proxyDoesNotFollowAnotherClusterAtAFormerAddress() throws Exception {
+        TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 1);
+        Place first = nodes.place("first");
+        KeyspaceServer initial = founded(nodes.run(first, token.flags()));
+        awaitPublished(token, first);
+        Place proxy = nodes.place("proxy");
+        standing(nodes.run(proxy, token.flags())).close();
+        Place second = nodes.place("second");
+        KeyspaceServer successor = founded(nodes.run(second, token.flags("--join=" + first.clientUrl())));
+        Eventually.await("its vote", () -> successor.view().voters().size() == 2);
+        var _ = successor.view().leave(initial.self().id()).join();
+        awaitPublished(token, second);
+        initial.close();
+        Place stranger = new Place("stranger", directory.resolve("stranger"), first.client(), first.peer());
+        founded(nodes.run(stranger, TokenKind.URL.issue(service, nodes, 1).flags()));
+        Eventually.await("a leader", () -> status("PUT", stranger.clientUrl() + "/v2/keys/b?value=1") < 300);
+
+        standing(nodes.run(proxy, token.flags()));
+
+        Eventually.await("a write", () -> status("PUT", proxy.clientUrl() + "/v2/keys/a?value=1") < 300);
+        assertEquals(200, status("GET", second.clientUrl() + "/v2/keys/a"));
+    }
+
+    @Test
     void forcedStartKeepsTheCredential() throws Exception {
         TokenKind.Issued token = TokenKind.URL.issue(service, nodes, 2);
         Place a = nodes.place("a");

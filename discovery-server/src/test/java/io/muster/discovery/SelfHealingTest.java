@@ -126,9 +126,11 @@ class SelfHealingTest {
         assertDone(first.leave(members.getLast().self().id()));
         assertTrue(refusal(nodes.run(nodes.place("refused"), token, AUTO, "--discovery-fallback=exit"))
                 .contains("target size of 2 members"));
-        // It must also wait for a place after a restart.
+        Eventually.await("the publication", () -> service.get(URI.create(token).getPath() + "/_cluster").statusCode() == 200);
+        // It must also wait for a place after a restart, and needs no discovery service then.
         Place spare = nodes.place("spare");
         nodes.run(spare, token, AUTO).get().close();
+        service.close();
         assertInstanceOf(StandbyServer.class, nodes.run(spare, token, AUTO).get());
 
         assertDone(first.change(new MemberChange.Remove(members.get(1).self().id())));

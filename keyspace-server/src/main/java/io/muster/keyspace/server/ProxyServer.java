@@ -64,6 +64,7 @@ public final class ProxyServer implements RunningServer {
                 file,
                 known,
                 listed(config),
+                ClusterLookup.hasToken(config) ? ClusterFile.clusterId(config.dataDir()) : 0,
                 () -> ClusterLookup.published(config, 1),
                 config.proxy(),
                 tls.toPeers(),

@@ -43,7 +43,7 @@ public final class AutoJoin {
         }
         Sighting seen;
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
-            seen = Sighting.at(http, others, known, listed && known.publishedId() == 0);
+            seen = Sighting.at(http, others, listed && known.publishedId() == 0 ? 0 : Sighting.clusterId(known));
         }
         List<MemberInfo> members = seen.members();
         if (members.isEmpty()) {

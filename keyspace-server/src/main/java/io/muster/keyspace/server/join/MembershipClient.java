@@ -71,6 +71,7 @@ public final class MembershipClient implements AutoCloseable {
         Path dataDir = config.dataDir();
         Optional<MemberIdentity> own = DataDir.inspect(dataDir).map(PendingAddresses.read(dataDir)::applyTo);
         long self = own.map(MemberIdentity::memberId).orElse(0L);
+        long clusterId = own.map(MemberIdentity::clusterId).orElseGet(() -> ClusterFile.clusterId(dataDir));
         List<MemberInfo> peers = own.isPresent()
                 ? own.get().members().stream()
                         .filter(member -> member.id() != self)
@@ -80,7 +81,7 @@ public final class MembershipClient implements AutoCloseable {
             return PeerProbe.responding(PeerProbe.all(http, peers)).stream()
                     .map(PeerProbe.Responding::cluster)
                     .filter(cluster ->
-                            own.isEmpty() || cluster.clusterId() == own.get().clusterId())
+                            clusterId == 0 || cluster.clusterId() == clusterId)
                     .flatMap(cluster -> cluster.members().stream())
                     .filter(member -> member.id() != self)
                     .flatMap(member -> member.clientUrls().stream())

@@ -1,5 +1,7 @@
 package io.muster.keyspace.server.join;
 
+import io.muster.keyspace.server.proxy.ClusterFile;
+import java.io.IOException;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -28,7 +30,7 @@ public final class PlaceSearch implements PlaceSource {
     private final Joiner joiner;
     private final WebClient peers;
 
-    private Optional<KnownCluster> known = Optional.empty();
+    private long clusterId;
     private List<String> lastSeen = List.of();
 
     /// Finds the cluster's ID and addresses.
@@ -47,7 +49,7 @@ public final class PlaceSearch implements PlaceSource {
     @Override
     public StartRole.Member awaitPlace() throws InterruptedException {
         while (true) {
-            Thread.sleep(lastSeen.isEmpty() && known.isPresent() ? PAUSE_WITHOUT_MEMBERS : PAUSE);
+            Thread.sleep(lastSeen.isEmpty() && clusterId != 0 ? PAUSE_WITHOUT_MEMBERS : PAUSE);
             try {
                 Optional<Sighting> seen = look();
                 Optional<StartRole.Member> joined = seen.isEmpty()
@@ -73,18 +75,31 @@ public final class PlaceSearch implements PlaceSource {
 
     // The discovery service is asked only while no member is known to respond.
     private Optional<Sighting> look() throws StartFailure, InterruptedException {
-        if (lastSeen.isEmpty()) {
-            known = lookup.find();
+        Optional<Sighting> seen = lookAt(lastSeen);
+        if (seen.isEmpty() && ClusterFile.clusterId(config.dataDir()) != 0) {
+            clusterId = ClusterFile.clusterId(config.dataDir());
+            seen = lookAt(remembered());
         }
-        if (known.isEmpty()) {
-            throw new StartFailure("the discovery token is not full, so it names no cluster; correct --discovery");
+        if (seen.isPresent()) {
+            return seen;
         }
-        List<String> urls = lastSeen.isEmpty() ? Sighting.addresses(known.get()) : lastSeen;
+        KnownCluster known = lookup.find()
+                .orElseThrow(() -> new StartFailure("the discovery token is not full, so it names no cluster; correct --discovery"));
+        clusterId = Sighting.clusterId(known);
+        return lookAt(Sighting.addresses(known));
+    }
+
+    private List<String> remembered() throws StartFailure {
+        try {
+            return ClusterFile.peek(config.dataDir());
+        } catch (IOException e) {
+            throw new StartFailure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Optional<Sighting> lookAt(List<String> urls) throws InterruptedException {
         Sighting seen = Sighting.at(
-                peers,
-                urls.stream().filter(url -> !config.peerUrls().contains(url)).toList(),
-                known.get(),
-                false);
+                peers, urls.stream().filter(url -> !config.peerUrls().contains(url)).toList(), clusterId);
         lastSeen = seen.members().stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .distinct()

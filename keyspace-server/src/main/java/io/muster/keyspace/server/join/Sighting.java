@@ -22,17 +22,19 @@ record Sighting(List<PeerProbe> probes, List<RunningCluster> responses) {
                 .toList();
     }
 
-    /// @param anyCluster whether to accept a cluster ID that the token does not name. An address may have been given
-    ///     to another cluster's machine
-    static Sighting at(WebClient http, List<String> peerUrls, KnownCluster known, boolean anyCluster)
-            throws InterruptedException {
+    /// The ID that the token names.
+    static long clusterId(KnownCluster known) {
+        return known.publishedId() == 0 ? known.initial().clusterId() : known.publishedId();
+    }
+
+    /// @param expected the cluster's ID, because an address may have been given to another cluster's machine; 0 for any
+    static Sighting at(WebClient http, List<String> peerUrls, long expected) throws InterruptedException {
         List<PeerProbe> probes = PeerProbe.at(http, peerUrls);
-        long expected = known.publishedId() == 0 ? known.initial().clusterId() : known.publishedId();
         return new Sighting(
                 probes,
                 PeerProbe.responding(probes).stream()
                         .map(PeerProbe.Responding::cluster)
-                        .filter(cluster -> cluster.hasStarted() && (anyCluster || cluster.clusterId() == expected))
+                        .filter(cluster -> cluster.hasStarted() && (expected == 0 || cluster.clusterId() == expected))
                         .toList());
     }
 

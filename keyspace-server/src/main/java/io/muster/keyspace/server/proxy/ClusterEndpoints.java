@@ -38,6 +38,7 @@ public final class ClusterEndpoints implements AutoCloseable {
 
     // Many proxies may share one discovery service.
     private static final Duration HINT_INTERVAL = Duration.ofSeconds(5);
+    private static final Duration CONFIRMATION_INTERVAL_MAX = Duration.ofMinutes(30);
 
     /// The members that the cluster has published at its discovery token.
     public interface Hints {
@@ -56,6 +57,10 @@ public final class ClusterEndpoints implements AutoCloseable {
     private volatile List<String> clientUrls = List.of();
     private List<String> peerUrls;
     private long hintsDue = System.nanoTime();
+    private long clusterId;
+    private long savedClusterId;
+    private Duration confirmationInterval = HINT_INTERVAL;
+    private long confirmationDue = System.nanoTime() + HINT_INTERVAL.toNanos();
 
     /// Asks the members once before it returns.
     ///
@@ -63,10 +68,12 @@ public final class ClusterEndpoints implements AutoCloseable {
     /// @param first the peer URLs to ask when none of the known ones responds
     /// @param tls for `https` peer URLs
     /// @param modes gets the cluster's mode before its endpoints are used
+    /// @param clusterId the cluster that the discovery token has confirmed; 0 to follow any
     public ClusterEndpoints(
             ClusterFile file,
             List<String> known,
             List<String> first,
+            long clusterId,
             Hints hints,
             ProxySettings settings,
             ClientTls tls,
@@ -74,6 +81,8 @@ public final class ClusterEndpoints implements AutoCloseable {
             throws InterruptedException {
         this.file = file;
         this.hints = hints;
+        this.clusterId = clusterId;
+        this.savedClusterId = clusterId;
         this.peerUrls = List.copyOf(known);
         this.firstPeerUrls = List.copyOf(first);
         this.settings = settings;
@@ -138,7 +147,7 @@ public final class ClusterEndpoints implements AutoCloseable {
             // At the first start, another cluster may have the addresses of the initial members.
             cluster = clientUrls.isEmpty() && written().isEmpty() ? askAtHints(http) : Optional.empty();
             if (cluster.isEmpty()) {
-                cluster = RunningCluster.ask(http, List.copyOf(asked), LOG::info);
+                cluster = askAt(http, asked);
             }
             if (cluster.isEmpty()) {
                 cluster = askAtHints(http);
@@ -157,7 +166,39 @@ public final class ClusterEndpoints implements AutoCloseable {
         Collections.shuffle(shuffled);
         clientUrls = List.copyOf(shuffled);
         failedAt.keySet().retainAll(clients);
+        confirm(cluster.get());
         remember(urls(cluster.get(), MemberInfo::peerUrls));
+    }
+
+    // The address of a replaced member may have been given to a machine of another cluster.
+    private Optional<RunningCluster> askAt(WebClient http, Set<String> urls) throws InterruptedException {
+        for (String url : urls) {
+            Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info);
+            if (found.isEmpty()) {
+                continue;
+            }
+            if (clusterId == 0 || found.get().clusterId() == clusterId) {
+                return found;
+            }
+            LOG.warn(
+                    "{} belongs to cluster {}, not to {}; if that is intended, stop this proxy and delete {}",
+                    url,
+                    Long.toHexString(found.get().clusterId()),
+                    Long.toHexString(clusterId),
+                    file);
+            List<String> foreign = urls(found.get(), MemberInfo::clientUrls);
+            clientUrls = clientUrls.stream().filter(own -> !foreign.contains(own)).toList();
+        }
+        return Optional.empty();
+    }
+
+    // The cluster may publish its addresses later, or never.
+    private void confirm(RunningCluster cluster) throws InterruptedException {
+        if (clusterId == 0 && System.nanoTime() - confirmationDue >= 0) {
+            clusterId = hints.read().filter(published -> published.describes(cluster)).isPresent() ? cluster.clusterId() : 0;
+            confirmationInterval = shorter(confirmationInterval.multipliedBy(2), CONFIRMATION_INTERVAL_MAX);
+            confirmationDue = System.nanoTime() + confirmationInterval.toNanos();
+        }
     }
 
     private Optional<RunningCluster> askAtHints(WebClient http) throws InterruptedException {
@@ -168,10 +209,10 @@ public final class ClusterEndpoints implements AutoCloseable {
         hintsDue = System.nanoTime() + HINT_INTERVAL.toNanos();
         for (String url : published.map(PublishedCluster::peerUrls).orElse(List.of())) {
             Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info)
-                    .filter(running ->
-                            running.clusterId() == published.orElseThrow().clusterId());
+                    .filter(published.orElseThrow()::describes);
             if (found.isPresent()) {
                 LOG.info("found the cluster at {}, which it has published at the discovery token", url);
+                clusterId = found.get().clusterId();
                 return found;
             }
         }
@@ -179,11 +220,12 @@ public final class ClusterEndpoints implements AutoCloseable {
     }
 
     private void remember(List<String> now) {
-        if (now.equals(peerUrls) && now.equals(written())) {
+        if (now.equals(peerUrls) && now.equals(written()) && clusterId == savedClusterId) {
             return;
         }
         try {
-            file.write(now);
+            file.write(now, clusterId);
+            savedClusterId = clusterId;
             LOG.info("updated peer urls in cluster file from {} to {}", peerUrls, now);
         } catch (IOException e) {
             LOG.warn("cannot write the proxy's cluster file {}: {}", file, Reason.of(e));

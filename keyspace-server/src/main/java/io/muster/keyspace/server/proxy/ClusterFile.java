@@ -24,6 +24,9 @@ import java.util.Optional;
 /// The file in which a proxy keeps the members' peer URLs across restarts. It is `proxy/cluster` in the data
 /// directory, `{"PeerURLs":[...]}`, as in etcd 2.3.
 public final class ClusterFile {
+    // etcd and earlier releases ignore it.
+    private static final String CLUSTER_ID = "ClusterID";
+
     private final Path directory;
     private final Path file;
     private final ObjectMapper json = new ObjectMapper();
@@ -36,6 +39,16 @@ public final class ClusterFile {
     /// Whether a proxy has used the directory.
     public static boolean isProxy(Path dataDir) {
         return Files.isDirectory(dataDir.resolve("proxy"));
+    }
+
+    /// The cluster that a proxy's discovery token has confirmed; 0 if none. Changes nothing.
+    public static long clusterId(Path dataDir) {
+        ClusterFile own = new ClusterFile(dataDir.resolve("proxy"));
+        try {
+            return Long.parseUnsignedLong(own.json.readTree(Files.readAllBytes(own.file)).path(CLUSTER_ID).asText("0"), 16);
+        } catch (IOException | NumberFormatException _) {
+            return 0;
+        }
     }
 
     /// The peer URLs that a proxy or a standby has saved, if any. Changes nothing.
@@ -92,10 +105,15 @@ public final class ClusterFile {
     }
 
     /// Replaces the file. After a crash, either the previous file or the new one exists.
-    void write(List<String> peerUrls) throws IOException {
+    ///
+    /// @param clusterId 0 if it is not confirmed
+    void write(List<String> peerUrls, long clusterId) throws IOException {
         ObjectNode content = json.createObjectNode();
         ArrayNode urls = content.putArray("PeerURLs");
         peerUrls.forEach(urls::add);
+        if (clusterId != 0) {
+            content.put(CLUSTER_ID, Long.toHexString(clusterId));
+        }
         Path draft = directory.resolve("cluster.bak");
         try (FileChannel channel = FileChannel.open(draft, CREATE, TRUNCATE_EXISTING, WRITE)) {
             Files.setPosixFilePermissions(draft, PosixFilePermissions.fromString("rw-------"));
