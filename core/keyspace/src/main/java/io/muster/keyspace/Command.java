@@ -217,8 +217,7 @@ public sealed interface Command
     /// unless it is rejected, and creates no event.
     ///
     /// @param founders see [ChangeMembers]
-    /// @param initialSize the number of initial members
-    record Admit(Admission admission, List<MemberInfo> founders, int initialSize) implements Command {
+    record Admit(Admission admission, List<MemberInfo> founders) implements Command {
         public Admit {
             founders = List.copyOf(founders);
         }

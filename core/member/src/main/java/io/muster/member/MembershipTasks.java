@@ -154,7 +154,7 @@ final class MembershipTasks {
                 history,
                 cluster,
                 store.members().knowing(known.born()),
-                cluster.plan().target(initialSize()),
+                initialSize(),
                 engine.group().voters(),
                 absences.ofMembers(),
                 absences.ofNewcomer(cluster.plan().newcomer()),
@@ -173,7 +173,7 @@ final class MembershipTasks {
                                     ? change(addition)
                                     : CompletableFuture.completedFuture(outcome));
         }
-        var command = new Command.Admit(admission, known.born(), initialSize());
+        var command = new Command.Admit(admission, known.born());
         boolean checked = reconfigCheck == ReconfigCheck.ALL && admission.replaces() == 0 && !admission.abandons();
         return clients.onceCaughtUp(
                 () -> checked ? ifSafe(addition, true, _ -> keyspace.propose(command)) : keyspace.propose(command),

@@ -34,7 +34,7 @@ public record MemberPlan(int targetSize, long newcomer, long replaces, long last
         return members.present().size() - members.learners().size() - (int) leaving;
     }
 
-    public Ruling admit(Admission admission, ClusterMembers members, int initialSize) {
+    public Ruling admit(Admission admission, ClusterMembers members) {
         boolean outdated = admission.previous() != newcomer
                 || admission.heldBack() != predecessor(members).isPresent()
                 || (admission.replaces() != 0
@@ -52,7 +52,7 @@ public record MemberPlan(int targetSize, long newcomer, long replaces, long last
         }
         long id = admission.member().id();
         int size = new MemberPlan(0, id, admission.replaces(), 0).size(step.members());
-        int target = target(initialSize);
+        int target = target(admission.initialSize());
         if (size > target && admission.replaces() == 0 && !admission.grows()) {
             return new Ruling(members, this, MemberVerdict.UNKNOWN);
         }

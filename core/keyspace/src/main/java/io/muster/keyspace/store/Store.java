@@ -316,7 +316,7 @@ public final class Store {
 
     private MembershipOutcome admit(Command.Admit admit) {
         ClusterMembers before = state.members.knowing(admit.founders());
-        MemberPlan.Ruling ruling = cluster.plan().admit(admit.admission(), before, admit.initialSize());
+        MemberPlan.Ruling ruling = cluster.plan().admit(admit.admission(), before);
         if (ruling.verdict() == MemberVerdict.DONE) {
             cluster = cluster.withPlan(ruling.plan());
             settle(ruling.members(), machines().withoutAll(state.members, ruling.members()));

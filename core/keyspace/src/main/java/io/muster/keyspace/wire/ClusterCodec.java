@@ -60,13 +60,12 @@ final class ClusterCodec {
         MemberCodec.write(out, admission.member());
         out.number(admission.replaces()).number(admission.previous());
         out.flag(admission.heldBack()).flag(admission.abandons()).flag(admission.grows());
-        out.list(admit.founders(), MemberCodec::write);
-        out.number(admit.initialSize());
+        out.number(admission.initialSize()).list(admit.founders(), MemberCodec::write);
     }
 
     static Command.Admit readAdmit(ByteReader in) {
-        var admission = new Admission(MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag(), in.flag());
-        return new Command.Admit(admission, in.list(MemberCodec::read), clusterSize(in));
+        var admission = new Admission(MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag(), in.flag(), clusterSize(in));
+        return new Command.Admit(admission, in.list(MemberCodec::read));
     }
 
     static int clusterSize(ByteReader in) {

@@ -95,7 +95,7 @@ class ClusterRecordTest {
     void thePlanEndsWithItsClusterAndTheFirstTokenCredentialDoesNot() {
         report(Map.of(1L, 4));
         var member = new MemberInfo(-2, "", List.of("http://b:2380"), List.of());
-        apply(new Command.Admit(new Admission(member, 0, 0, false, false, true), List.of(), 3));
+        apply(new Command.Admit(new Admission(member, 0, 0, false, false, true, 3), List.of()));
         apply(new Command.SetTokenCredential("first"));
         apply(new Command.SetTokenCredential("second"));
 

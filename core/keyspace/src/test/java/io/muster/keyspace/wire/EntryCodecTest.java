@@ -53,9 +53,8 @@ class EntryCodecTest {
             new Command.EndRepair(new RepairGrant(7, 1)),
             new Command.Admit(
                     new Admission(
-                            new MemberInfo(-2, "", List.of("http://a:2380"), List.of()), -7, 9, false, true, false),
-                    List.of(new MemberInfo(-7, "", List.of("http://b:2380"), List.of())),
-                    3),
+                            new MemberInfo(-2, "", List.of("http://a:2380"), List.of()), -7, 9, false, true, false, 3),
+                    List.of(new MemberInfo(-7, "", List.of("http://b:2380"), List.of()))),
             new Command.Leave(-3, new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true), 5),
             new Command.SetTokenCredential("secret"),
             new Command.BumpIndex(),

@@ -18,6 +18,7 @@ import java.util.Set;
 
 /// Decides which place a joining server gets, from one member's view of the cluster.
 ///
+/// @param initialSize the number of initial members
 /// @param voters those of the Raft group
 /// @param absences by member, how long it has been unreachable; only a leader with a quorum has any
 /// @param newcomerAbsence how long the latest newcomer has not been connected to this member
@@ -26,7 +27,7 @@ public record JoinRules(
         long history,
         ClusterRecord cluster,
         ClusterMembers members,
-        int targetSize,
+        int initialSize,
         Set<Long> voters,
         Map<Long, Duration> absences,
         Duration newcomerAbsence,
@@ -85,6 +86,7 @@ public record JoinRules(
                 .or(() -> absent)
                 .map(MemberInfo::id)
                 .orElse(0L);
+        int targetSize = cluster.plan().target(Math.max(initialSize, applicant.initialSize()));
         if (replaces == 0 && !grows) {
             if (others.stream().filter(member -> !member.learner()).count() >= targetSize) {
                 return new JoinOffer.Full("the cluster has its target size of " + targetSize + " members");
@@ -100,7 +102,7 @@ public record JoinRules(
         var member = new MemberInfo(ids(candidate).getLast(), "", candidate.peerUrls(), List.of());
         long previous = cluster.plan().newcomer();
         return new JoinOffer.Open(
-                new Admission(member, replaces, previous, predecessor.isPresent(), newcomer.isPresent(), grows),
+                new Admission(member, replaces, previous, predecessor.isPresent(), newcomer.isPresent(), grows, Math.max(initialSize, applicant.initialSize())),
                 ownAttempt ? previous : namesakes.isEmpty() ? 0 : replaces);
     }
 

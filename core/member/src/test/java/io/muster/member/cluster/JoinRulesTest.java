@@ -52,18 +52,26 @@ class JoinRulesTest {
         assertInstanceOf(JoinOffer.Full.class, auto("d", "d"));
         long d = admit(rules().place(candidate("d", "d")));
         voters.add(d);
-        assertEquals(4, rules().targetSize());
+        assertEquals(4, store.cluster().plan().target(3));
 
         remove(2);
-        assertEquals(4, rules().targetSize());
+        assertEquals(4, store.cluster().plan().target(3));
         leave(3);
         leave(3);
-        assertEquals(3, rules().targetSize());
+        assertEquals(3, store.cluster().plan().target(3));
         assertEquals(0, admission(auto("e", "e")).replaces());
 
         leave(2);
-        assertEquals(2, rules().targetSize());
+        assertEquals(2, store.cluster().plan().target(3));
         assertInstanceOf(JoinOffer.Full.class, auto("e", "e"));
+    }
+
+    @Test
+    void aLargerTokenSetsOnlyTheFirstTargetSize() {
+        voters.add(admit(rules().place(new Applicant(candidate("d", "d"), 0, 0, 4))));
+
+        assertEquals(4, store.cluster().plan().target(3));
+        assertInstanceOf(JoinOffer.Full.class, rules().place(new Applicant(candidate("e", "e"), 0, 0, 5)));
     }
 
     @Test
@@ -169,7 +177,7 @@ class JoinRulesTest {
                 8,
                 store.cluster(),
                 store.members(),
-                store.cluster().plan().target(3),
+                3,
                 voters,
                 absences,
                 newcomerAbsence,
@@ -177,7 +185,7 @@ class JoinRulesTest {
     }
 
     private JoinOffer auto(String name, String host) {
-        return rules().place(new Applicant(candidate(name, host), AFTER.toMillis(), 0));
+        return rules().place(new Applicant(candidate(name, host), AFTER.toMillis(), 0, 3));
     }
 
     private static Candidate candidate(String name, String host) {
@@ -189,7 +197,7 @@ class JoinRulesTest {
     }
 
     private MemberVerdict decide(JoinOffer offer) {
-        return assertInstanceOf(MembershipOutcome.class, apply(new Command.Admit(admission(offer), List.of(), 3)))
+        return assertInstanceOf(MembershipOutcome.class, apply(new Command.Admit(admission(offer), List.of())))
                 .verdict();
     }
 

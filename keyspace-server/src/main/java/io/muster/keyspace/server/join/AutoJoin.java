@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.join;
 
+import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -68,21 +69,21 @@ public final class AutoJoin {
                         .anyMatch(
                                 member -> member.id() == id && member.name().isEmpty() && !self.sharesUrlWith(member)))
                 .orElse(0L);
-        return Optional.of(
-                join(config, settings, seen, listed || members.stream().anyMatch(self::matches), unstarted, tls));
+        Applicant applicant = Joiner.applicant(config, settings, unstarted, initial.members().size());
+        return Optional.of(join(config, settings, seen, listed || members.stream().anyMatch(self::matches), applicant, tls));
     }
 
     /// @param expected whether the cluster knows this server's name or peer URL, or once did
-    /// @param unstarted the initial member with this name, if it has never started; otherwise 0
     private static StartRole join(
-            ServerConfig config, JoinSettings settings, Sighting seen, boolean expected, long unstarted, ClientTls tls)
+            ServerConfig config, JoinSettings settings, Sighting seen, boolean expected, Applicant self, ClientTls tls)
             throws StartFailure, InterruptedException {
-        // Without a target size in the log, such a server gets a place as in earlier releases.
+        // A list that names this server states the operator's intent. Without a target size in the log, so does a token.
         boolean grows = expected
-                && unstarted == 0
-                && seen.responses().stream().allMatch(found -> found.version() < MemberPlan.CLUSTER_VERSION);
+                && self.initialId() == 0
+                && (!isDiscovered(config)
+                        || seen.responses().stream().allMatch(found -> found.version() < MemberPlan.CLUSTER_VERSION));
         boolean mayFallBack = config.mode() == ServerMode.MEMBER_ELSE_PROXY;
-        try (Joiner joiner = Joiner.open(config, settings, grows, unstarted, tls)) {
+        try (Joiner joiner = Joiner.open(config, settings, self, grows, tls)) {
             if (mayFallBack && !expected) {
                 // As a proxy, it serves its clients while it waits.
                 return joiner.once(seen.endpoints(config))

@@ -70,7 +70,7 @@ public final class Joiner implements AutoCloseable {
     /// Returns once the cluster at the URLs of `--join` has added this server.
     public static StartRole.Member join(ServerConfig config, JoinSettings settings, ClientTls toPeers)
             throws StartFailure, InterruptedException {
-        try (Joiner joiner = open(config, settings, true, 0, toPeers)) {
+        try (Joiner joiner = open(config, settings, applicant(config, settings, 0, 0), true, toPeers)) {
             return switch (joiner.await(settings.endpoints())) {
                 case Result.Joined(StartRole.Member member) -> member;
                 case Result.NoPlace(String reason) -> throw refusal(reason);
@@ -78,14 +78,14 @@ public final class Joiner implements AutoCloseable {
         }
     }
 
+    static Applicant applicant(ServerConfig config, JoinSettings settings, long initialId, int initialSize) {
+        var candidate = new Candidate(config.name(), config.peerUrls());
+        return new Applicant(candidate, settings.replaceAfter().toMillis(), initialId, initialSize);
+    }
+
     /// @param grows whether this server may raise the target size
-    /// @param initialId see [Applicant]
-    static Joiner open(ServerConfig config, JoinSettings settings, boolean grows, long initialId, ClientTls toPeers)
+    static Joiner open(ServerConfig config, JoinSettings settings, Applicant self, boolean grows, ClientTls toPeers)
             throws StartFailure {
-        var self = new Applicant(
-                new Candidate(config.name(), config.peerUrls()),
-                settings.replaceAfter().toMillis(),
-                initialId);
         JoinClient client = new JoinClient(settings, config.tls().clients().rules());
         return new Joiner(config, self, grows, client, BootstrapHttp.toPeers(toPeers));
     }

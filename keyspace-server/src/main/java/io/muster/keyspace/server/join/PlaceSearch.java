@@ -42,7 +42,7 @@ public final class PlaceSearch implements PlaceSource {
             throws StartFailure {
         this.config = config;
         this.lookup = lookup;
-        this.joiner = Joiner.open(config, settings, false, 0, toPeers);
+        this.joiner = Joiner.open(config, settings, Joiner.applicant(config, settings, 0, 0), false, toPeers);
         this.peers = BootstrapHttp.toPeers(toPeers);
     }
 

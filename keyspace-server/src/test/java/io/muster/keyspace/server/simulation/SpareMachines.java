@@ -92,7 +92,7 @@ final class SpareMachines {
         waiting++;
         String name = "spare" + booted;
         var candidate = new Candidate(name, List.of("http://" + name + ":2380"));
-        ask(new Applicant(candidate, replaceAfterMillis, 0), TimeUnit.MILLISECONDS.toNanos(startMillis));
+        ask(new Applicant(candidate, replaceAfterMillis, 0, 0), TimeUnit.MILLISECONDS.toNanos(startMillis));
     }
 
     /// Ends a machine until the recovery, unless the quorum could end with it.
@@ -211,7 +211,7 @@ final class SpareMachines {
                 offered.previous(),
                 offered.heldBack(),
                 offered.abandons(),
-                offered.grows());
+                offered.grows(), offered.initialSize());
         predecessors.put(id, old);
         var _ = via.admit(admission).thenAccept(outcome -> {
             boolean done = outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE;
