@@ -1,5 +1,8 @@
 package io.muster.keyspace.server.v04;
 
+import io.muster.keyspace.CommandOutcome;
+import java.util.function.LongFunction;
+import java.util.concurrent.CompletableFuture;
 import io.muster.api.v2.V3Roots;
 import io.muster.consensus.MemberRole;
 import io.muster.keyspace.Event;
@@ -59,17 +62,18 @@ public final class MachineRemoval {
                 .filter(other -> other.id() != member.id() && member.isSilent(other.id(), config.patience()))
                 .findFirst();
         if (silent.isPresent()) {
-            remove(silent.get(), "it was silent for more than " + config.removeDelay() + " s");
+            remove(silent.get(), "it was silent for more than " + config.removeDelay() + " s", id -> member.change(new MemberChange.Remove(id)));
         } else if (active.size() > config.activeSize()) {
             // The highest ID, even the leader's own: during a leader change, both leaders must choose the same member.
-            remove(active.getLast(), "there are more than " + config.activeSize() + " members");
+            // It leaves no vacancy, or a proxy would join and cause the next removal.
+            remove(active.getLast(), "there are more than " + config.activeSize() + " members", member::leave);
         }
     }
 
-    private void remove(MemberInfo other, String reason) {
+    private void remove(MemberInfo other, String reason, LongFunction<CompletableFuture<CommandOutcome>> removal) {
         LOG.warn("removing member {} ({}): {}", other.hexId(), other.name(), reason);
         underWay = true;
-        var _ = member.change(new MemberChange.Remove(other.id())).whenComplete((_, _) -> underWay = false);
+        var _ = removal.apply(other.id()).whenComplete((_, _) -> underWay = false);
     }
 
     private MachineConfig config() {
