@@ -32,6 +32,7 @@ class SecuritySettingTest {
                 "coreos: {fleet: {client-cert-auth: true}}",
                 "coreos: {fleet: {api-token-fiel: /t}}",
                 "coreos: {etcd2: {name: a}, etcd: {ca-file: /ca}}",
+                "coreos: {etcd2: {no-ui: true}, etcd: {enable-v2: false}}",
                 "coreos: {units: [{name: etcd2.service, client-cert-auth: true}]}",
                 "coreos: {units: [{name: etcd2.service, dropins: [{name: a.conf, content: Environment=ETCD_ENABLE_V2=0}]}]}",
                 "coreos: {units: [{name: etcd2.service, drop-ins: [{name: a, content: Environment=ETCD_ENABLE_V2=0}]}]}",

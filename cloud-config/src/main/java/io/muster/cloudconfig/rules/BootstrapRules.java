@@ -3,6 +3,7 @@ package io.muster.cloudconfig.rules;
 import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Quoted;
 import io.muster.cloudconfig.report.Report;
+import io.muster.common.etcd.ReplaceAfter;
 import io.muster.common.etcd.UrlSyntax;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -42,6 +43,11 @@ record BootstrapRules(DeclaredMember member, Report.Builder report) {
                             "remove it; join: auto joins a cluster that exists"));
         }
         join();
+        member.get("join_replace_after")
+                .filter(after -> !MemberAddressRules.isOpen(after))
+                .flatMap(after -> ReplaceAfter.fault(after, !member.lacks("join")))
+                .ifPresent(fault ->
+                        refused("join_replace_after", "join_replace_after " + fault.problem(), fault.remedy()));
         Map<String, List<UrlSyntax>> members = member.initialCluster();
         distinctUrls(members);
         boolean joinsByUrl = !member.knows("join")

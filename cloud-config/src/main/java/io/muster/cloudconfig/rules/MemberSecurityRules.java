@@ -5,6 +5,8 @@ import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Report;
 import io.muster.common.etcd.EtcdFlags;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Rules for valid security settings that would not reach the member.
@@ -18,11 +20,15 @@ final class MemberSecurityRules {
                 .flatMap(unit -> unit.sections("drop_ins").stream())
                 .forEach(dropIn -> unreadDropIn(dropIn, report));
         sections.stream().findFirst().ifPresent(member -> replacedByFile(member, report));
-        if (sections.size() > 1
-                && securityOptions(sections.getFirst()).findAny().isEmpty()) {
+        if (sections.size() > 1) {
             String running = sections.getFirst().section().key();
             DeclaredMember unused = sections.getLast();
+            // etcd 0.4's ca_file became trusted_ca_file.
+            Set<String> set = securityOptions(sections.getFirst())
+                    .map(option -> option.replace("trusted_", ""))
+                    .collect(Collectors.toSet());
             securityOptions(unused)
+                    .filter(option -> !set.contains(option.replace("trusted_", "")))
                     .filter(sections.getFirst()::knows)
                     .forEach(option -> SecurityKeys.reject(
                             unused.at(option),

@@ -1,6 +1,6 @@
 package io.muster.keyspace.server.config;
 
-import io.muster.common.flags.Durations;
+import io.muster.common.etcd.ReplaceAfter;
 import io.muster.common.tls.TlsFiles;
 import io.muster.http.tls.TlsSettings;
 import io.muster.member.cluster.PeerUrl;
@@ -19,22 +19,15 @@ import java.util.stream.Stream;
 /// @param tls the files for connections to client ports
 /// @param replaceAfter how long any member must have been unreachable to be replaced; zero for never
 public record JoinSettings(List<String> endpoints, String login, TlsFiles tls, Duration replaceAfter) {
-    // A member must survive a restart of its process.
-    private static final Duration REPLACE_AFTER_MIN = Duration.ofSeconds(10);
 
     /// Empty without `--join`.
     static Optional<JoinSettings> read(FlagValues values, TlsSettings clients, Consumer<String> faults) {
         String join = values.text("join");
         String after = values.text("join-replace-after");
-        Duration replaceAfter = Durations.parse(after, Durations.GO_MAX).orElse(Duration.ZERO);
-        if (!after.matches("0[a-z]*") && replaceAfter.compareTo(REPLACE_AFTER_MIN) < 0) {
-            faults.accept(
-                    "--join-replace-after=" + after + " is out of range; use 10s or more, and longer than a reboot");
-        }
+        ReplaceAfter.fault(after, !join.isEmpty())
+                .ifPresent(fault ->
+                        faults.accept("--join-replace-after=" + after + " " + fault.problem() + "; " + fault.remedy()));
         if (join.isEmpty()) {
-            if (replaceAfter.isPositive()) {
-                faults.accept("--join-replace-after needs --join=auto; set that too");
-            }
             return Optional.empty();
         }
         List<String> endpoints = join.equals("auto")
@@ -70,7 +63,7 @@ public record JoinSettings(List<String> endpoints, String login, TlsFiles tls, D
                 certificate == null
                         ? new TlsFiles(own.certificate(), own.key(), authorities)
                         : new TlsFiles(certificate, key, authorities),
-                replaceAfter));
+                ReplaceAfter.parse(after)));
     }
 
     public boolean isAuto() {
