@@ -1,6 +1,5 @@
 package io.muster.discovery;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static io.muster.discovery.LocalNodes.founded;
 import static io.muster.discovery.LocalNodes.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whole members that are stopped during discovery, or lose their data after it.
 @Tag("integration")

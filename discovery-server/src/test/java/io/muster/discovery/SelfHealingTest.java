@@ -126,7 +126,9 @@ class SelfHealingTest {
         assertDone(first.leave(members.getLast().self().id()));
         assertTrue(refusal(nodes.run(nodes.place("refused"), token, AUTO, "--discovery-fallback=exit"))
                 .contains("target size of 2 members"));
-        Eventually.await("the publication", () -> service.get(URI.create(token).getPath() + "/_cluster").statusCode() == 200);
+        Eventually.await(
+                "the publication",
+                () -> service.get(URI.create(token).getPath() + "/_cluster").statusCode() == 200);
         // It must also wait for a place after a restart, and needs no discovery service then.
         Place spare = nodes.place("spare");
         nodes.run(spare, token, AUTO).get().close();

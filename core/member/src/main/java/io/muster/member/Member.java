@@ -17,7 +17,6 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.store.Counts;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.Survey;

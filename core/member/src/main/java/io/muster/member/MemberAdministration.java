@@ -4,7 +4,6 @@ import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.access.AccessChange;
 import io.muster.keyspace.membership.Admission;
 import io.muster.keyspace.membership.MemberChange;
-import io.muster.keyspace.membership.MemberPlan;
 import io.muster.member.cluster.JoinRules;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -106,7 +106,8 @@ record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
 
     private static int send(WebClient http, String method, String url, String body)
             throws RequestFailure, InterruptedException {
-        return http.send(WebRequest.of(method, URI.create(url), "application/json", body).within(TIMEOUT))
+        return http.send(WebRequest.of(method, URI.create(url), "application/json", body)
+                        .within(TIMEOUT))
                 .status();
     }
 

@@ -12,7 +12,13 @@ import java.util.List;
 /// @param grows whether it may raise the target size
 /// @param initialSize the target size, unless the plan has one
 public record Admission(
-        MemberInfo member, long replaces, long previous, boolean heldBack, boolean abandons, boolean grows, int initialSize) {
+        MemberInfo member,
+        long replaces,
+        long previous,
+        boolean heldBack,
+        boolean abandons,
+        boolean grows,
+        int initialSize) {
     /// The members that must go first. Two members cannot have one peer URL.
     List<Long> displaced(ClusterMembers members) {
         return members.present().values().stream()

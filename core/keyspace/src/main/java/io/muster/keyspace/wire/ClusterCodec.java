@@ -64,7 +64,8 @@ final class ClusterCodec {
     }
 
     static Command.Admit readAdmit(ByteReader in) {
-        var admission = new Admission(MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag(), in.flag(), clusterSize(in));
+        var admission = new Admission(
+                MemberCodec.read(in), in.number(), in.number(), in.flag(), in.flag(), in.flag(), clusterSize(in));
         return new Command.Admit(admission, in.list(MemberCodec::read));
     }
 

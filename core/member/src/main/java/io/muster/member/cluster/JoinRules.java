@@ -102,7 +102,14 @@ public record JoinRules(
         var member = new MemberInfo(ids(candidate).getLast(), "", candidate.peerUrls(), List.of());
         long previous = cluster.plan().newcomer();
         return new JoinOffer.Open(
-                new Admission(member, replaces, previous, predecessor.isPresent(), newcomer.isPresent(), grows, Math.max(initialSize, applicant.initialSize())),
+                new Admission(
+                        member,
+                        replaces,
+                        previous,
+                        predecessor.isPresent(),
+                        newcomer.isPresent(),
+                        grows,
+                        Math.max(initialSize, applicant.initialSize())),
                 ownAttempt ? previous : namesakes.isEmpty() ? 0 : replaces);
     }
 

@@ -109,9 +109,11 @@ public record PublishedCluster(long clusterId, long sequence, String key, List<M
     /// Whether a running cluster is this one. One that was restored in its place has another ID, and may not publish.
     public boolean describes(RunningCluster running) {
         return running.clusterId() == clusterId
-                || running.members().stream().anyMatch(member -> !member.name().isEmpty()
-                        && members.stream().anyMatch(own -> own.name().equals(member.name())
-                                && own.peerUrls().equals(member.peerUrls())));
+                || running.members().stream()
+                        .anyMatch(member -> !member.name().isEmpty()
+                                && members.stream()
+                                        .anyMatch(own -> own.name().equals(member.name())
+                                                && own.peerUrls().equals(member.peerUrls())));
     }
 
     /// Whether these initial members have bootstrapped this cluster. A restored cluster has another ID, so a member

@@ -173,15 +173,7 @@ class JoinRulesTest {
 
     private JoinRules rules() {
         return new JoinRules(
-                7,
-                8,
-                store.cluster(),
-                store.members(),
-                3,
-                voters,
-                absences,
-                newcomerAbsence,
-                Reboots.of(store::look));
+                7, 8, store.cluster(), store.members(), 3, voters, absences, newcomerAbsence, Reboots.of(store::look));
     }
 
     private JoinOffer auto(String name, String host) {

@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.join;
 
-import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -14,6 +13,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
+import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.PeerProbe;
 import java.util.List;
@@ -69,15 +69,18 @@ public final class AutoJoin {
                         .anyMatch(
                                 member -> member.id() == id && member.name().isEmpty() && !self.sharesUrlWith(member)))
                 .orElse(0L);
-        Applicant applicant = Joiner.applicant(config, settings, unstarted, initial.members().size());
-        return Optional.of(join(config, settings, seen, listed || members.stream().anyMatch(self::matches), applicant, tls));
+        Applicant applicant =
+                Joiner.applicant(config, settings, unstarted, initial.members().size());
+        return Optional.of(
+                join(config, settings, seen, listed || members.stream().anyMatch(self::matches), applicant, tls));
     }
 
     /// @param expected whether the cluster knows this server's name or peer URL, or once did
     private static StartRole join(
             ServerConfig config, JoinSettings settings, Sighting seen, boolean expected, Applicant self, ClientTls tls)
             throws StartFailure, InterruptedException {
-        // A list that names this server states the operator's intent. Without a target size in the log, so does a token.
+        // A list that names this server states the operator's intent. Without a target size in the log, so does a
+        // token.
         boolean grows = expected
                 && self.initialId() == 0
                 && (!isDiscovered(config)
@@ -127,7 +130,8 @@ public final class AutoJoin {
             return false;
         }
         List<MemberInfo> own = members.stream()
-                .filter(member -> self.sharesUrlWith(member) && (config.joining() || member.id() == founder.get().id()))
+                .filter(member -> self.sharesUrlWith(member)
+                        && (config.joining() || member.id() == founder.get().id()))
                 .toList();
         return !own.isEmpty() && own.stream().allMatch(member -> member.name().isEmpty());
     }

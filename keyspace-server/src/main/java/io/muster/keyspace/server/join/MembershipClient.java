@@ -80,8 +80,7 @@ public final class MembershipClient implements AutoCloseable {
         try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
             return PeerProbe.responding(PeerProbe.all(http, peers)).stream()
                     .map(PeerProbe.Responding::cluster)
-                    .filter(cluster ->
-                            clusterId == 0 || cluster.clusterId() == clusterId)
+                    .filter(cluster -> clusterId == 0 || cluster.clusterId() == clusterId)
                     .flatMap(cluster -> cluster.members().stream())
                     .filter(member -> member.id() != self)
                     .flatMap(member -> member.clientUrls().stream())

@@ -1,7 +1,5 @@
 package io.muster.keyspace.server.join;
 
-import io.muster.keyspace.server.proxy.ClusterFile;
-import java.io.IOException;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -10,7 +8,9 @@ import io.muster.keyspace.server.bootstrap.PlaceSource;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.member.cluster.BootstrapHttp;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -84,7 +84,8 @@ public final class PlaceSearch implements PlaceSource {
             return seen;
         }
         KnownCluster known = lookup.find()
-                .orElseThrow(() -> new StartFailure("the discovery token is not full, so it names no cluster; correct --discovery"));
+                .orElseThrow(() -> new StartFailure(
+                        "the discovery token is not full, so it names no cluster; correct --discovery"));
         clusterId = Sighting.clusterId(known);
         return lookAt(Sighting.addresses(known));
     }
@@ -99,7 +100,9 @@ public final class PlaceSearch implements PlaceSource {
 
     private Optional<Sighting> lookAt(List<String> urls) throws InterruptedException {
         Sighting seen = Sighting.at(
-                peers, urls.stream().filter(url -> !config.peerUrls().contains(url)).toList(), clusterId);
+                peers,
+                urls.stream().filter(url -> !config.peerUrls().contains(url)).toList(),
+                clusterId);
         lastSeen = seen.members().stream()
                 .flatMap(member -> member.peerUrls().stream())
                 .distinct()

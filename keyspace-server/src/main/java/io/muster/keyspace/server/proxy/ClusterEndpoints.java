@@ -187,7 +187,8 @@ public final class ClusterEndpoints implements AutoCloseable {
                     Long.toHexString(clusterId),
                     file);
             List<String> foreign = urls(found.get(), MemberInfo::clientUrls);
-            clientUrls = clientUrls.stream().filter(own -> !foreign.contains(own)).toList();
+            clientUrls =
+                    clientUrls.stream().filter(own -> !foreign.contains(own)).toList();
         }
         return Optional.empty();
     }
@@ -195,7 +196,11 @@ public final class ClusterEndpoints implements AutoCloseable {
     // The cluster may publish its addresses later, or never.
     private void confirm(RunningCluster cluster) throws InterruptedException {
         if (clusterId == 0 && System.nanoTime() - confirmationDue >= 0) {
-            clusterId = hints.read().filter(published -> published.describes(cluster)).isPresent() ? cluster.clusterId() : 0;
+            clusterId = hints.read()
+                            .filter(published -> published.describes(cluster))
+                            .isPresent()
+                    ? cluster.clusterId()
+                    : 0;
             confirmationInterval = shorter(confirmationInterval.multipliedBy(2), CONFIRMATION_INTERVAL_MAX);
             confirmationDue = System.nanoTime() + confirmationInterval.toNanos();
         }
@@ -208,8 +213,8 @@ public final class ClusterEndpoints implements AutoCloseable {
         Optional<PublishedCluster> published = hints.read();
         hintsDue = System.nanoTime() + HINT_INTERVAL.toNanos();
         for (String url : published.map(PublishedCluster::peerUrls).orElse(List.of())) {
-            Optional<RunningCluster> found = RunningCluster.ask(http, List.of(url), LOG::info)
-                    .filter(published.orElseThrow()::describes);
+            Optional<RunningCluster> found =
+                    RunningCluster.ask(http, List.of(url), LOG::info).filter(published.orElseThrow()::describes);
             if (found.isPresent()) {
                 LOG.info("found the cluster at {}, which it has published at the discovery token", url);
                 clusterId = found.get().clusterId();

@@ -45,7 +45,12 @@ public final class ClusterFile {
     public static long clusterId(Path dataDir) {
         ClusterFile own = new ClusterFile(dataDir.resolve("proxy"));
         try {
-            return Long.parseUnsignedLong(own.json.readTree(Files.readAllBytes(own.file)).path(CLUSTER_ID).asText("0"), 16);
+            return Long.parseUnsignedLong(
+                    own.json
+                            .readTree(Files.readAllBytes(own.file))
+                            .path(CLUSTER_ID)
+                            .asText("0"),
+                    16);
         } catch (IOException | NumberFormatException _) {
             return 0;
         }

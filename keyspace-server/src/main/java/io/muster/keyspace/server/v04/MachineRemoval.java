@@ -1,10 +1,8 @@
 package io.muster.keyspace.server.v04;
 
-import io.muster.keyspace.CommandOutcome;
-import java.util.function.LongFunction;
-import java.util.concurrent.CompletableFuture;
 import io.muster.api.v2.V3Roots;
 import io.muster.consensus.MemberRole;
+import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
@@ -16,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +62,10 @@ public final class MachineRemoval {
                 .filter(other -> other.id() != member.id() && member.isSilent(other.id(), config.patience()))
                 .findFirst();
         if (silent.isPresent()) {
-            remove(silent.get(), "it was silent for more than " + config.removeDelay() + " s", id -> member.change(new MemberChange.Remove(id)));
+            remove(
+                    silent.get(),
+                    "it was silent for more than " + config.removeDelay() + " s",
+                    id -> member.change(new MemberChange.Remove(id)));
         } else if (active.size() > config.activeSize()) {
             // The highest ID, even the leader's own: during a leader change, both leaders must choose the same member.
             // It leaves no vacancy, or a proxy would join and cause the next removal.

@@ -211,7 +211,8 @@ final class SpareMachines {
                 offered.previous(),
                 offered.heldBack(),
                 offered.abandons(),
-                offered.grows(), offered.initialSize());
+                offered.grows(),
+                offered.initialSize());
         predecessors.put(id, old);
         var _ = via.admit(admission).thenAccept(outcome -> {
             boolean done = outcome instanceof MembershipOutcome decided && decided.verdict() == MemberVerdict.DONE;
