@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import io.muster.agent.machine.BackgroundCommands;
+import io.muster.agent.machine.LeaveRecord;
 import io.muster.agent.machine.StepFailed;
 import io.muster.agent.machine.StepResult;
 import io.muster.cloudconfig.document.Bytes;
@@ -77,6 +78,9 @@ record BackgroundRun(TargetSystem target, InstantSource clock, PrintWriter out) 
 
     private StepReport complete(StepReport step, boolean changed) throws IOException, InterruptedException {
         Step.CommandUnit command = step.unitCommand().orElseThrow();
+        if (new LeaveRecord(target.disk()).hasStopped(command.unit())) {
+            return StepReport.of(command, new StepResult.Skipped("this machine has left its cluster"));
+        }
         try {
             return StepReport.of(
                     command,

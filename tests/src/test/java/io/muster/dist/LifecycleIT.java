@@ -85,6 +85,8 @@ class LifecycleIT extends OnSystemdMachines {
         machine(5).shell(printed("node-agent leave"));
         machines.reboot(List.of(machine(4)));
         machine(4).awaitBoot();
+        String status = machine(4).shell("node-agent status --wait");
+        assertTrue(status.contains("has left its cluster") && !status.contains("job failed"), status);
         assertEquals("0", machine(4).shell("systemctl show -P MainPID etcd2.service"));
         awaitCluster(6, 7, 8);
         awaitUnits(6, 7, 8);
