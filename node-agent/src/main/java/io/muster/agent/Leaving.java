@@ -74,6 +74,10 @@ record Leaving(OwnMember own, List<String> given, Duration timeout) {
     private void remove(MemberIdentity self)
             throws CommandFailed, IOException, StepFailed, StartFailure, InterruptedException {
         own.progress().accept("checking that member " + Long.toHexString(self.memberId()) + " can leave");
+        Optional<String> clone = own.client().cloneObjection(self);
+        if (clone.isPresent()) {
+            throw new CommandFailed("cannot leave, and nothing was changed: " + clone.get());
+        }
         String machine = own.service().machineId();
         List<String> endpoints = endpoints();
         Roster roster;

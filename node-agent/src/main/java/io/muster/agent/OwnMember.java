@@ -7,8 +7,10 @@ import io.muster.agent.machine.MemberService;
 import io.muster.agent.machine.Root;
 import io.muster.agent.machine.StepFailed;
 import io.muster.host.process.StartFailure;
+import io.muster.keyspace.server.ClusterLookup;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.join.MembershipClient;
+import io.muster.member.cluster.PublishedCluster;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.RemovalMark;
@@ -84,7 +86,9 @@ record OwnMember(
 
     /// The client URLs among `given`, or else those of the other members, if any responds.
     List<String> others(List<String> given) throws IOException, StartFailure, InterruptedException {
-        return given.isEmpty() ? client.otherMembers() : given;
+        List<String> known = given.isEmpty() ? client.otherMembers() : given;
+        Optional<PublishedCluster> published = known.isEmpty() ? ClusterLookup.published(config, 1) : Optional.empty();
+        return published.isPresent() ? client.membersOf(published.get()) : known;
     }
 
     @Override

@@ -135,6 +135,17 @@ class LeaveAndJoinTest {
     }
 
     @Test
+    void aCloneDoesNotRemoveItsOriginal() throws Exception {
+        MemberHost clone = host("clone");
+        clone.configure(cluster);
+        Files.createDirectories(clone.dataDir().resolve("member"));
+        Files.copy(c.dataDir().resolve("member/identity"), clone.dataDir().resolve("member/identity"));
+
+        assertRefused("runs at " + c.peerUrl, () -> leave(clone));
+        assertTrue(send(a, "GET", "/v2/members", "").body().contains(c.peerUrl));
+    }
+
+    @Test
     void shrinksToOneMemberPastALostOne() throws Exception {
         assertRefused("is running", () -> remove(a, "c"));
         assertRefused("no member has the name 'nobody'", () -> remove(a, "nobody"));

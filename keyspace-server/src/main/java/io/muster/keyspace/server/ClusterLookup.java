@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Reads the configured source of a cluster's members, and changes nothing.
-final class ClusterLookup {
+public final class ClusterLookup {
     /// For a decision that missing addresses would make wrong.
     static final int ATTEMPTS = 5;
 
@@ -65,7 +65,7 @@ final class ClusterLookup {
     /// The members that the cluster has published at its token. Empty without a token, and if they cannot be read.
     ///
     /// @param attempts how often to ask a service that does not respond
-    static Optional<PublishedCluster> published(ServerConfig config, int attempts) throws InterruptedException {
+    public static Optional<PublishedCluster> published(ServerConfig config, int attempts) throws InterruptedException {
         if (!hasToken(config)) {
             return Optional.empty();
         }

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.join.AutoJoin;
+import io.muster.keyspace.server.join.CloneCheck;
 import io.muster.keyspace.server.join.Joiner;
 import io.muster.keyspace.server.v04.MachineStart;
 import io.muster.member.VersionGuard;
@@ -57,6 +58,8 @@ final class ClusterStart {
                 NewHistoryCheck.ofForcedStart(present.get(), ForcedStartMark.isSet(config.dataDir()), tls);
             } else if (DirectoryChecksums.isUnused(config.dataDir())) {
                 NewHistoryCheck.ofRestore(present.get(), tls);
+            } else {
+                CloneCheck.refuseStart(config, present.get(), tls);
             }
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }

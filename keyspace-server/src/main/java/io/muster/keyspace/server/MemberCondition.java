@@ -56,11 +56,13 @@ record MemberCondition(ServerConfig config, Member member) {
             return Optional.empty();
         }
         String configured = String.join(",", config.peerUrls());
-        return Optional.of("the member's address has changed: the cluster lists it at "
-                + String.join(",", self.peerUrls())
-                + ", but it is configured for " + configured
-                + ". On a member with a leader, run ETCDCTL_API=2 etcdctl member update " + id() + " " + configured
-                + " (without a quorum: etcdctl readdress); or correct initial-advertise-peer-urls");
+        return Optional.of(
+                "the member's address has changed: the cluster lists it at "
+                        + String.join(",", self.peerUrls())
+                        + ", but it is configured for " + configured
+                        + ". On a member with a leader, run ETCDCTL_API=2 etcdctl member update " + id() + " "
+                        + configured
+                        + " (without a quorum: etcdctl readdress); or correct initial-advertise-peer-urls. If this machine is a clone, stop it and empty its data directory instead");
     }
 
     private String noLeader() {

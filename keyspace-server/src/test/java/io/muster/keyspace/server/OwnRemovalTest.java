@@ -10,8 +10,10 @@ import io.muster.keyspace.server.Servers.Place;
 import io.muster.storage.RemovalMark;
 import io.muster.testing.Eventually;
 import java.net.ConnectException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +66,23 @@ class OwnRemovalTest {
         forced.close();
         servers.start(third, cluster);
         assertTrue(servers.get(third.clientUrl() + "/v2/keys/a").body().contains("old"));
+    }
+
+    @Test
+    void aCloneOfARunningMemberDoesNotStart() throws Exception {
+        three.close();
+        Place clone = servers.place("clone");
+        try (Stream<Path> files = Files.walk(third.dataDir())) {
+            for (Path file : files.toList()) {
+                Files.copy(file, clone.dataDir().resolve(third.dataDir().relativize(file)));
+            }
+        }
+        servers.start(third, cluster);
+
+        StartFailure refusal = assertThrows(StartFailure.class, () -> servers.start(clone, cluster));
+
+        assertEquals(75, refusal.exitCode());
+        assertTrue(String.valueOf(refusal.getMessage()).contains("runs at " + third.peerUrl()), refusal::getMessage);
     }
 
     @Test

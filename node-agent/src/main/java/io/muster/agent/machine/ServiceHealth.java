@@ -69,7 +69,7 @@ public final class ServiceHealth {
         }
         return root.read(MEMBER_REFUSED).isPresent() && service.hasEnded()
                 ? Optional.of(new Health.Bad(
-                        "the member was removed from its cluster, or a running member has its name or peer URL; see journalctl -u "
+                        "the member was removed from its cluster, or a running member has its name, peer URL or data, as on a cloned machine; see journalctl -u "
                                 + service.name()))
                 : Optional.empty();
     }

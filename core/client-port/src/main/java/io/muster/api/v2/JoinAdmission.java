@@ -76,8 +76,9 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
                                 + " is running, and has "
                                 + (candidate.sharesUrlWith(match)
                                         ? "this peer URL; choose another --initial-advertise-peer-urls"
-                                        : "the name " + candidate.name() + "; choose another --name")
-                                + ", or stop that member");
+                                        : "the name " + candidate.name()
+                                                + "; choose another --name (on a cloned machine: another /etc/machine-id)")
+                                + ", or stop that member if this one is to replace it");
             }
         }
         return switch (offer.apply(rules)) {

@@ -16,6 +16,7 @@ import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
 import io.muster.member.cluster.LeaveProtocol.Roster;
 import io.muster.member.cluster.LeaveProtocol.RosterQuery;
 import io.muster.member.cluster.PeerProbe;
+import io.muster.member.cluster.PublishedCluster;
 import io.muster.storage.DataDir;
 import io.muster.storage.MemberIdentity;
 import io.muster.storage.PendingAddresses;
@@ -77,6 +78,21 @@ public final class MembershipClient implements AutoCloseable {
                         .filter(member -> member.id() != self)
                         .toList()
                 : List.of(new MemberInfo(1, "", ClusterFile.peek(dataDir), List.of()));
+        return clientUrls(peers, clusterId, self);
+    }
+
+    /// The client URLs of the members at the addresses that a cluster has published.
+    public List<String> membersOf(PublishedCluster published) throws StartFailure, InterruptedException {
+        return clientUrls(published.members(), published.clusterId(), 0);
+    }
+
+    /// See [CloneCheck#objection].
+    public Optional<String> cloneObjection(MemberIdentity own) throws StartFailure, InterruptedException {
+        return CloneCheck.objection(config, own, toPeers());
+    }
+
+    private List<String> clientUrls(List<MemberInfo> peers, long clusterId, long self)
+            throws StartFailure, InterruptedException {
         try (WebClient http = BootstrapHttp.toPeers(toPeers())) {
             return PeerProbe.responding(PeerProbe.all(http, peers)).stream()
                     .map(PeerProbe.Responding::cluster)
