@@ -60,6 +60,9 @@ class ProxySituationsTest {
         String token = service.newToken(1);
         Place n0 = nodes.place("n0");
         KeyspaceServer member = founded(nodes.run(n0, token));
+        Eventually.await(
+                "the publication",
+                () -> service.get(URI.create(token).getPath() + "/_cluster").statusCode() == 200);
         Place late = nodes.place("late");
 
         RunningServer proxy = standing(nodes.run(late, token, way.flag()));
@@ -75,7 +78,8 @@ class ProxySituationsTest {
                 way.seen());
         assertEquals(1, registrations(token));
         assertEquals(
-                "{\"PeerURLs\":[\"" + n0.peerUrl() + "\"]}",
+                "{\"PeerURLs\":[\"" + n0.peerUrl() + "\"],\"ClusterID\":\"" + Long.toHexString(member.clusterId())
+                        + "\"}",
                 Files.readString(late.dataDir().resolve("proxy/cluster")));
         assertEquals(201, write(late));
         assertTrue(member.status().index() > 0);

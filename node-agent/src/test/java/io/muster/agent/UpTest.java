@@ -17,6 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,8 +76,8 @@ class UpTest {
             Agent agent = Agent.run(up(taken.getLocalPort()));
 
             assertEquals(1, agent.exitCode());
-            assertEquals(1, agent.errors().lines().count(), agent.errors());
-            assertTrue(agent.errors().contains(String.valueOf(taken.getLocalPort())), agent.errors());
+            assertEquals(1, withoutFindings(agent).lines().count(), agent.errors());
+            assertTrue(withoutFindings(agent).contains(String.valueOf(taken.getLocalPort())), agent.errors());
         }
     }
 
@@ -87,7 +88,8 @@ class UpTest {
         Agent agent = Agent.run(up(port));
 
         assertEquals(1, agent.exitCode());
-        assertTrue(agent.errors().startsWith("node-agent: couldn't find local name \"core-01\""), agent.errors());
+        assertTrue(
+                withoutFindings(agent).startsWith("node-agent: couldn't find local name \"core-01\""), agent.errors());
         assertFalse(Files.exists(root));
     }
 
@@ -211,5 +213,12 @@ class UpTest {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.send(request.build(), BodyHandlers.ofString());
         }
+    }
+
+    private String withoutFindings(Agent agent) {
+        return agent.errors()
+                .lines()
+                .filter(line -> !line.startsWith(file + ":"))
+                .collect(Collectors.joining("\n"));
     }
 }
