@@ -18,6 +18,8 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true)
 final class JoinCommand implements Callable<Integer> {
     @Parameters(
+            index = "0",
+            arity = "0..1",
             paramLabel = "URL",
             split = ",",
             description = "client URLs of the cluster (default: the members that this machine knows)")
