@@ -115,7 +115,9 @@ final class ResumedMember {
     }
 
     private void compareToken(String token, String flag, List<String> flags) {
-        if (MemberIds.member(addresses, token) == identity.memberId()) {
+        // The ID of a member that joined later does not follow from the token.
+        boolean joined = config.join().isPresent() && !identity.founders().contains(identity.memberId());
+        if (joined || MemberIds.member(addresses, token) == identity.memberId()) {
             LOG.info(
                     "discovery token ignored since a cluster has already been initialized. Valid log found at \"{}\"",
                     config.dataDir());

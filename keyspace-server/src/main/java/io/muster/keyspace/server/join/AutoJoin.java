@@ -42,6 +42,7 @@ public final class AutoJoin {
             throw new StartFailure(
                     "cannot join: --join=auto needs other initial members; omit it for the first start, or name client URLs in --join");
         }
+        LOG.info("--join=auto asks {} for a running cluster", others);
         Sighting seen;
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
             seen = Sighting.at(http, others, listed && known.publishedId() == 0 ? 0 : Sighting.clusterId(known));
@@ -97,7 +98,9 @@ public final class AutoJoin {
                 case Joiner.Result.Joined(StartRole.Member member) -> member;
                 case Joiner.Result.NoPlace _ when mayFallBack -> new StartRole.Proxy();
                 case Joiner.Result.NoPlace(String reason) ->
-                    throw new StartFailure("cannot join: " + reason + "; to add a member, name client URLs in --join");
+                    throw new StartFailure(
+                            "cannot join: " + reason
+                                    + "; to add a member, name client URLs in --join, or to wait as a proxy, set --discovery-fallback=proxy");
             };
         }
     }

@@ -46,7 +46,13 @@ record Sighting(List<PeerProbe> probes, List<RunningCluster> responses) {
     List<String> endpoints(ServerConfig config) {
         // The password must not leave unencrypted if this member's own clients use TLS.
         boolean secure = config.addresses().advertiseClients().stream().anyMatch(ServerUrl::secure);
+        // A request to a frozen member would wait for its timeout again.
+        List<String> silent = probes.stream()
+                .filter(probe -> !(probe instanceof PeerProbe.Responding))
+                .map(PeerProbe::url)
+                .toList();
         return members().stream()
+                .filter(member -> !silent.containsAll(member.peerUrls()))
                 .flatMap(member -> member.clientUrls().stream())
                 .filter(url -> url.startsWith("https:") || (!secure && url.startsWith("http:")))
                 .distinct()
