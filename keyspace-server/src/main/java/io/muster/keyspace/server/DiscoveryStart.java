@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import java.nio.file.Files;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -45,6 +46,7 @@ final class DiscoveryStart {
     /// Registers this server or resumes its registration, and returns once the token is full.
     StartRole bootstrap() throws StartFailure, InterruptedException {
         Set<String> earlier = ownIds();
+        boolean hadDirectory = Files.exists(config.dataDir());
         return switch (register()) {
             case JoinResult.Joined(InitialCluster initial) -> {
                 MemberInfo self = registered(initial);
@@ -61,7 +63,11 @@ final class DiscoveryStart {
             case JoinResult.Refused refused
             when refused.reason() == JoinResult.Reason.CLUSTER_FULL && config.mode() == ServerMode.MEMBER_ELSE_PROXY ->
                 new StartRole.Proxy();
-            case JoinResult.Refused refused -> throw DiscoveryFailure.of(config, refused);
+            case JoinResult.Refused refused -> {
+                // A rejected registration leaves nothing behind. Only an empty directory can be deleted.
+                boolean _ = !hadDirectory && config.dataDir().toFile().delete();
+                throw DiscoveryFailure.of(config, refused);
+            }
         };
     }
 

@@ -54,8 +54,7 @@ public final class JoinProtocol {
     ///
     /// @param replaceAfterMillis how long any member must have been unreachable to be replaced; 0 for never
     /// @param initialId the initial member with its name, if that has never started; otherwise 0
-    /// @param initialSize the size of its token or list, or 0. A restored cluster may have had fewer initial
-    // members
+    /// @param initialSize the size of its token or list, which may exceed that of a restored cluster; or 0
     public record Applicant(Candidate candidate, long replaceAfterMillis, long initialId, int initialSize) {
         /// A server that replaces only a member with its name or peer URL.
         public Applicant(Candidate candidate) {
