@@ -99,7 +99,7 @@ class BootStatusTest {
         Files.createDirectories(target.root().resolve("srv/data"));
         RemovalMark.save(target.root().resolve("srv/data"));
         assertState("failed", "was removed from its cluster; to rejoin, run node-agent join");
-        write("var/lib/muster/left", "");
+        write("var/lib/muster/leave/left", "");
         assertState("applied", "has left its cluster");
     }
 

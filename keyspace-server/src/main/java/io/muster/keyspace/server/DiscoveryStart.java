@@ -1,6 +1,5 @@
 package io.muster.keyspace.server;
 
-import java.nio.file.Files;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -19,6 +18,7 @@ import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.RunningCluster;
 import io.muster.storage.RegistrationFile;
 import io.muster.storage.UnusableDataDir;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -14,7 +14,7 @@ public record LeaveRecord(Root root) {
         /// The cluster has confirmed the member's removal.
         REMOVED("leave/removed"),
         /// The member's units do not start.
-        LEFT("left");
+        LEFT("leave/left");
 
         final String path;
 

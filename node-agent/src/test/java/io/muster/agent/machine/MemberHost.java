@@ -69,9 +69,9 @@ public final class MemberHost implements CommandRunner, AutoCloseable {
 
     /// Starts the unit unless it runs or its condition fails.
     public void start() throws IOException {
-        boolean left =
-                String.join("", UnitLoadPath.dropIns(root, UNIT)).contains("ConditionPathExists=!/var/lib/muster/left")
-                        && root.read("/var/lib/muster/left").isPresent();
+        boolean left = String.join("", UnitLoadPath.dropIns(root, UNIT))
+                        .contains("ConditionPathExists=!/var/lib/muster/leave/left")
+                && root.read("/var/lib/muster/leave/left").isPresent();
         if (isRunning() || left) {
             return;
         }
