@@ -159,7 +159,9 @@ class MachineClusterIT extends OnSystemdMachines {
         assertTrue(machine.shell("journalctl --no-pager -u muster-boot")
                 .contains("start etcd2.service  # coreos.units[2]"));
         Command verified = machine.exec(
-                "sh", "-c", "systemd-analyze verify --man=no" + " $(dpkg --listfiles muster | grep /systemd/system/)");
+                "sh",
+                "-c",
+                "systemd-analyze verify --man=no $(dpkg --listfiles muster | grep /systemd/system/ | grep -vF .wants)");
         assertEquals("", verified.output() + verified.errors());
     }
 

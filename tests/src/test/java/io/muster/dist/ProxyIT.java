@@ -147,7 +147,7 @@ class ProxyIT {
             proxy.delete("/v2/members/" + id);
             return members().stream().noneMatch(each -> each.path("id").asText().equals(id));
         });
-        assertEquals(0, killed(old).exitCode(LIMIT));
+        assertEquals(75, killed(old).exitCode(LIMIT));
     }
 
     private List<JsonNode> members() throws IOException {

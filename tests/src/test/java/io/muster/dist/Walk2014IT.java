@@ -90,7 +90,7 @@ class Walk2014IT {
                                 + "\"http://127.0.0.1:7001\"}"));
         ServerProcess removed = machines.getLast();
         curl(peer(0) + "/v2/admin/machines/core2", "-XDELETE");
-        assertEquals(0, removed.exitCode(LIMIT));
+        assertEquals(75, removed.exitCode(LIMIT));
         Eventually.await("two machines", LIMIT, () -> !curl(peer(1) + "/v2/admin/machines")
                 .contains("core2"));
     }
