@@ -18,6 +18,7 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 /// The reader of PEM files as openssl, cfssl and certbot write them. One file may contain both a certificate
@@ -28,7 +29,7 @@ public final class Pem {
     private Pem() {}
 
     /// All certificates of a file in their order, at least one.
-    static List<X509Certificate> certificates(Path file) throws UnusableTls {
+    public static List<X509Certificate> certificates(Path file) throws UnusableTls {
         byte[] content = read(file);
         List<PemBlock> blocks = PemBlock.of(content);
         List<X509Certificate> found = new ArrayList<>();
@@ -58,8 +59,34 @@ public final class Pem {
     ///
     /// @throws IllegalArgumentException when the block is incomplete
     static X509Certificate certificate(PemBlock block) throws CertificateException {
+        return certificate(block.content());
+    }
+
+    /// Decodes one certificate, in DER or PEM.
+    public static X509Certificate certificate(byte[] encoded) throws CertificateException {
         return (X509Certificate)
-                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(block.content()));
+                CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(encoded));
+    }
+
+    public static byte[] der(X509Certificate certificate) {
+        try {
+            return certificate.getEncoded();
+        } catch (CertificateException e) {
+            throw new IllegalStateException("a decoded certificate has no encoding", e);
+        }
+    }
+
+    public static String text(X509Certificate certificate) {
+        return text("CERTIFICATE", der(certificate));
+    }
+
+    public static String text(PrivateKey key) {
+        return text("PRIVATE KEY", key.getEncoded());
+    }
+
+    private static String text(String label, byte[] content) {
+        String lines = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
+        return "-----BEGIN " + label + "-----\n" + lines + "\n-----END " + label + "-----\n";
     }
 
     private static void addAll(byte[] content, List<X509Certificate> found) throws CertificateException {

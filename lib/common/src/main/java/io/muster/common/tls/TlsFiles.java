@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// @param key its private key; null exactly when there is no certificate
 /// @param authorities the authorities that may sign the other side's certificate; empty for those of the
 ///     machine
-public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path> authorities) {
+public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path> authorities) implements TlsSource {
 
     public TlsFiles {
         if ((certificate == null) != (key == null)) {
@@ -67,6 +67,7 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
     }
 
     /// Creates a context that also applies this check to the other side's certificate.
+    @Override
     public SSLContext context(ChainCheck check) throws UnusableTls {
         return context(new TrustManager[] {new CaTrustManager(trustedCas(), check)});
     }
@@ -92,6 +93,7 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
     public record Validity(Instant certificate, @Nullable Instant ca) {}
 
     /// Reads the files; empty without a certificate.
+    @Override
     public Optional<Validity> validity() throws UnusableTls {
         if (certificate == null) {
             return Optional.empty();
@@ -141,6 +143,10 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
                             warning -> LoggerFactory.getLogger(TlsFiles.class).warn(warning));
             shown = new KeyManager[] {identity};
         }
+        return context(shown, trusted);
+    }
+
+    static SSLContext context(KeyManager @Nullable [] shown, TrustManager[] trusted) throws UnusableTls {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(shown, trusted, null);
@@ -159,7 +165,13 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         }
     }
 
+    @Override
+    public String origin() {
+        return String.valueOf(certificate);
+    }
+
     /// The state of the files. It changes whenever a file is replaced.
+    @Override
     public String stamp() {
         return Stream.concat(Stream.of(certificate, key).filter(Objects::nonNull), authorities.stream())
                 .map(TlsFiles::stamp)

@@ -71,7 +71,7 @@ public record TrustedCas(Set<X509Certificate> certificates) {
                 usable.add(certificate);
             }
         }
-        CertificateException failure = new CertificateException(UNKNOWN_CA);
+        CertificateException failure = null;
         for (X509Certificate ca : certificates) {
             if (usable.stream().anyMatch(each -> each.getIssuerX500Principal().equals(ca.getSubjectX500Principal()))) {
                 try {
@@ -84,7 +84,13 @@ public record TrustedCas(Set<X509Certificate> certificates) {
                 }
             }
         }
-        throw failure;
+        if (failure != null) {
+            throw failure;
+        }
+        throw new CertificateException(UNKNOWN_CA
+                + DerivedCaName.of(leaf.getIssuerX500Principal())
+                        .map(issuer -> ": " + issuer.mismatch(certificates))
+                        .orElse(""));
     }
 
     /// Checks the validity period and the extended key usage.

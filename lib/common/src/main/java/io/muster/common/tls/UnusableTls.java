@@ -4,7 +4,7 @@ package io.muster.common.tls;
 public final class UnusableTls extends Exception {
     private static final long serialVersionUID = 1L;
 
-    UnusableTls(String line) {
+    public UnusableTls(String line) {
         super(line);
     }
 

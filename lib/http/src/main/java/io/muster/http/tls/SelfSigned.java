@@ -1,23 +1,23 @@
 package io.muster.http.tls;
 
+import io.muster.common.os.DurableFile;
 import io.muster.common.os.Reason;
+import io.muster.common.tls.CertificateTemplate;
+import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import javax.security.auth.x500.X500Principal;
 
 /// A self-signed certificate for trials. It is created once and is stored as `cert.pem`
 /// and `key.pem`. Source: `--auto-tls` and `--peer-auto-tls` of etcd 3.
@@ -43,16 +43,20 @@ public final class SelfSigned {
             try {
                 Files.createDirectories(
                         directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-                generator.initialize(256);
-                KeyPair keys = generator.generateKeyPair();
+                KeyPair keys = CertificateTemplate.newKeys();
                 Instant now = clock.instant();
-                write(key, "PRIVATE KEY", keys.getPrivate().getEncoded());
-                write(
-                        certificate,
-                        "CERTIFICATE",
-                        OwnCertificate.of(keys, hosts, now, now.plus(YEAR.multipliedBy(years))));
-            } catch (IOException | GeneralSecurityException e) {
+                var name = new X500Principal("O=etcd");
+                var template = new CertificateTemplate(
+                        name,
+                        keys.getPublic(),
+                        CertificateTemplate.Purpose.SERVER_AND_CLIENT,
+                        hosts,
+                        CertificateTemplate.randomSerial(),
+                        now,
+                        now.plus(YEAR.multipliedBy(years)));
+                DurableFile.write(key, Pem.text(keys.getPrivate()), DurableFile.OWNER_ONLY);
+                DurableFile.write(certificate, Pem.text(template.sign(name, keys)), DurableFile.OWNER_ONLY);
+            } catch (IOException e) {
                 throw new UnusableTls("cannot make a self-signed certificate in " + directory + ": " + Reason.of(e), e);
             }
         }
@@ -73,17 +77,5 @@ public final class SelfSigned {
             }
             return Optional.empty();
         }
-    }
-
-    // Each file appears only when it is complete, and only its owner may read it.
-    private static void write(Path file, String label, byte[] content) throws IOException {
-        Path draft = Files.createTempFile(
-                file.toAbsolutePath().getParent(),
-                "draft",
-                ".pem",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        String text = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(content);
-        Files.writeString(draft, "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n");
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     }
 }

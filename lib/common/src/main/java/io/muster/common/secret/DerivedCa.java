@@ -1,0 +1,95 @@
+package io.muster.common.secret;
+
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.tls.CertificateTemplate;
+import io.muster.common.tls.CertificateTemplate.Purpose;
+import io.muster.common.tls.DerivedCaName;
+import io.muster.common.tls.Digests;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import javax.security.auth.x500.X500Principal;
+
+/// One of the two CAs of a cluster secret. Copies of its certificate differ in their bytes, but are interchangeable,
+/// because a trust anchor is a name and a key.
+public final class DerivedCa {
+    /// How long before its issue a certificate is valid, for clocks that differ.
+    public static final Duration BACKDATING = Duration.ofDays(1);
+
+    private static final Instant FROM = Instant.parse("2020-01-01T00:00:00Z");
+    private static final Instant UNTIL = Instant.parse("9999-12-31T23:59:59Z");
+
+    private final KeyPair keys;
+    private final DerivedCaName name;
+    private final X509Certificate certificate;
+
+    /// Separate CAs keep clients off the peer port.
+    public enum Port {
+        PEER,
+        CLIENT
+    }
+
+    DerivedCa(ClusterSecret secret, Port port) {
+        String role = port.name().toLowerCase(Locale.ROOT);
+        keys = KeyDerivation.derive(secret, role + "-ca");
+        name = new DerivedCaName(
+                role,
+                HexFormat.of()
+                        .formatHex(Digests.sha256().digest(keys.getPublic().getEncoded()), 0, 8));
+        certificate = new CertificateTemplate(
+                        name.principal(),
+                        keys.getPublic(),
+                        Purpose.CA,
+                        List.of(),
+                        CertificateTemplate.randomSerial(),
+                        FROM,
+                        UNTIL)
+                .sign(name.principal(), keys);
+    }
+
+    public X509Certificate certificate() {
+        return certificate;
+    }
+
+    /// Identifies the CA's key. It is public.
+    public String fingerprint() {
+        return name.fingerprint();
+    }
+
+    /// Whether a verified certificate comes from this CA.
+    public boolean isIssuerOf(X509Certificate verified) {
+        return verified.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
+    }
+
+    /// Signs a client certificate.
+    public X509Certificate issue(CertifiedClient client, PublicKey key, Instant now, Duration lifetime) {
+        return sign(new CertificateTemplate(
+                client.subject(),
+                key,
+                Purpose.CLIENT,
+                List.of(),
+                client.newSerial(),
+                now.minus(BACKDATING),
+                now.plus(lifetime)));
+    }
+
+    X509Certificate issue(Purpose purpose, List<String> hosts, PublicKey key, Instant now, Duration lifetime) {
+        return sign(new CertificateTemplate(
+                new X500Principal("CN=Muster " + name.role() + " port"),
+                key,
+                purpose,
+                hosts,
+                CertificateTemplate.randomSerial(),
+                now.minus(BACKDATING),
+                now.plus(lifetime)));
+    }
+
+    private X509Certificate sign(CertificateTemplate template) {
+        return template.sign(name.principal(), keys);
+    }
+}

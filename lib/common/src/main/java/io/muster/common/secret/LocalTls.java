@@ -1,0 +1,22 @@
+package io.muster.common.secret;
+
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsIdentity;
+import java.nio.file.Path;
+
+/// The directory in which a server keeps a client certificate for the programs of its machine.
+public record LocalTls(Path directory) {
+    public static final String DEFAULT_DIRECTORY = "/run/muster/tls";
+
+    /// The name in the certificate.
+    public static final String USER = "root";
+
+    public TlsFiles files() {
+        return TlsIdentity.filesIn(directory);
+    }
+
+    /// The file with the server's `https` client URL for this machine. It is written last.
+    public Path endpointsFile() {
+        return directory.resolve("endpoints");
+    }
+}

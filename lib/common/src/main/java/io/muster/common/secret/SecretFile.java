@@ -1,0 +1,88 @@
+package io.muster.common.secret;
+
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.os.Reason;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// The file of `--cluster-secret-file`. Changes apply at the next use. If the file becomes unusable, the previous
+/// secrets stay in use. May be used from any thread.
+public final class SecretFile {
+    private static final int MAX_BYTES = 64 << 10;
+
+    private final Path path;
+
+    // Guarded by this.
+    private String stamp = "";
+    private @Nullable SecretRing ring;
+
+    /// Reads nothing yet.
+    public SecretFile(Path path) {
+        this.path = path;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /// The current secrets.
+    ///
+    /// @throws UnusableTls if the file has never been usable
+    public synchronized SecretRing load() throws UnusableTls {
+        String now = TlsFiles.stamp(path) + Files.isReadable(path);
+        if (ring == null) {
+            ring = read();
+        } else if (!now.equals(stamp) && !isPipe()) {
+            try {
+                ring = read();
+            } catch (UnusableTls e) {
+                LoggerFactory.getLogger(SecretFile.class)
+                        .error("the previous cluster secret stays in use: {}", e.line());
+            }
+        }
+        stamp = now;
+        return ring;
+    }
+
+    /// The current secrets, once [#load] has succeeded.
+    public SecretRing current() {
+        try {
+            return load();
+        } catch (UnusableTls e) {
+            throw new IllegalStateException(e.line(), e);
+        }
+    }
+
+    // A pipe, such as that of a shell's <(command), can be read only once.
+    private boolean isPipe() {
+        return Files.exists(path) && !Files.isRegularFile(path);
+    }
+
+    private SecretRing read() throws UnusableTls {
+        if (!Files.exists(path) && !ClusterSecret.redact(path.toString()).equals(path.toString())) {
+            throw new UnusableTls("--cluster-secret-file has the secret itself; save it in a file, and name that file");
+        }
+        String failure = "cannot use the cluster secret file " + path + ": ";
+        try (InputStream in = Files.newInputStream(path)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES);
+            if (in.read() >= 0) {
+                throw new UnusableTls(
+                        failure + "it is larger than 64 KiB; name a file with the output of etcdctl secret new");
+            }
+            // Windows PowerShell redirects output as UTF-16.
+            boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
+            return SecretRing.parse(new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UnusableTls(failure + Reason.of(e) + "; check its path, owner and mode", e);
+        } catch (IllegalArgumentException e) {
+            throw new UnusableTls(failure + e.getMessage(), e);
+        }
+    }
+}

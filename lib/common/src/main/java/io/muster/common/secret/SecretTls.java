@@ -1,0 +1,102 @@
+package io.muster.common.secret;
+
+import io.muster.common.tls.CertificateTemplate.Purpose;
+import io.muster.common.tls.ChainCheck;
+import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsIdentity;
+import io.muster.common.tls.TlsSource;
+import io.muster.common.tls.UnusableTls;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// A certificate that a holder of the secret issues for itself. It is renewed at the first use after it has become
+/// due, which needs neither a quorum nor a running process in between.
+public final class SecretTls implements TlsSource {
+    private static final Duration LIFETIME = Duration.ofDays(30);
+    private static final Duration RENEWAL = Duration.ofDays(10);
+
+    private final SecretSettings settings;
+    private final DerivedCa.Port port;
+    private final BiFunction<SecretRing, Instant, TlsIdentity> issuer;
+
+    // Guarded by this.
+    private @Nullable Issued issued;
+
+    private record Issued(SecretRing ring, Instant at, TlsIdentity identity) {
+        // A clock that was set back may have been wrong, so others may not accept the certificate yet.
+        boolean isDue(Instant now) {
+            return now.isBefore(at) || !now.isBefore(at.plus(RENEWAL));
+        }
+    }
+
+    private SecretTls(
+            SecretSettings settings, DerivedCa.Port port, BiFunction<SecretRing, Instant, TlsIdentity> issuer) {
+        this.settings = settings;
+        this.port = port;
+        this.issuer = issuer;
+    }
+
+    /// For a port at these hosts. That of the peer port also connects to other peers.
+    public static SecretTls ofPort(SecretSettings settings, DerivedCa.Port port, List<String> hosts) {
+        Purpose purpose = port == DerivedCa.Port.PEER ? Purpose.SERVER_AND_CLIENT : Purpose.SERVER;
+        return new SecretTls(
+                settings,
+                port,
+                (ring, now) -> ring.issue(port, (ca, key) -> ca.issue(purpose, hosts, key, now, LIFETIME)));
+    }
+
+    /// For connections to client ports.
+    public static SecretTls ofClient(SecretSettings settings, CertifiedClient client) {
+        return new SecretTls(settings, DerivedCa.Port.CLIENT, (ring, now) -> ring.issue(client, now, LIFETIME));
+    }
+
+    /// The certificate for the next connection.
+    public synchronized TlsIdentity identity() throws UnusableTls {
+        SecretRing ring = settings.file().load();
+        Instant now = settings.clock().instant();
+        if (issued == null || !issued.ring().equals(ring) || issued.isDue(now)) {
+            issued = new Issued(ring, now, issuer.apply(ring, now));
+        }
+        return issued.identity();
+    }
+
+    @Override
+    public SSLContext context(ChainCheck check) throws UnusableTls {
+        return identity().context(check);
+    }
+
+    @Override
+    public String stamp() {
+        try {
+            return identity().certificate().getSerialNumber().toString();
+        } catch (UnusableTls e) {
+            return e.line();
+        }
+    }
+
+    @Override
+    public Optional<TlsFiles.Validity> validity() {
+        return Optional.empty();
+    }
+
+    @Override
+    public String origin() {
+        return "issued from " + settings.file().path();
+    }
+
+    @Override
+    public boolean allowsPlain() {
+        return settings.transition();
+    }
+
+    @Override
+    public boolean stillTrusts(X509Certificate verified) {
+        return settings.file().current().cas(port).stream().anyMatch(ca -> ca.isIssuerOf(verified));
+    }
+}
