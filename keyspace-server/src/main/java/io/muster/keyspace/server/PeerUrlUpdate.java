@@ -1,6 +1,6 @@
 package io.muster.keyspace.server;
 
-import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.client.RequestFailure;
 import io.muster.http.client.WebClient;
@@ -16,7 +16,6 @@ import io.muster.member.cluster.RunningCluster;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,7 +112,7 @@ record PeerUrlUpdate(ServerConfig config, MemberInfo self) {
 
     private ClientTls tls() throws UnusableTls {
         var clients = config.tls().clients();
-        TlsFiles own = Objects.requireNonNullElse(clients.outgoing(), new TlsFiles(null, null, List.of()));
+        TlsSource own = config.tls().toClientPorts();
         // The allowed names are those of clients, not of servers.
         var rules = new TlsRules(clients.rules().protocols(), clients.rules().crl(), List.of(), List.of());
         return ClientTls.of(config.join().map(JoinSettings::tls).orElse(own), rules, null);

@@ -18,6 +18,7 @@ import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -30,9 +31,11 @@ public final class ProxyServer implements RunningServer {
     private final ServerConfig config;
     private final ProxyPort port;
     private final ProxyCondition condition;
+    private final Optional<SecretUpkeep> secret;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private ProxyServer(ServerConfig config, ProxyPort port, ProxyCondition condition) {
+    private ProxyServer(ServerConfig config, ProxyPort port, ProxyCondition condition, Optional<SecretUpkeep> secret) {
+        this.secret = secret;
         this.condition = condition;
         this.config = config;
         this.port = port;
@@ -69,6 +72,7 @@ public final class ProxyServer implements RunningServer {
                 config.proxy(),
                 tls.toPeers(),
                 rules::follow);
+        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, Map::of);
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),
@@ -81,7 +85,7 @@ public final class ProxyServer implements RunningServer {
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
         warning(config).ifPresent(LOG::warn);
-        return new ProxyServer(config, port, new ProxyCondition(config, file, tls.toPeers()));
+        return new ProxyServer(config, port, new ProxyCondition(config, file, tls.toPeers()), secret);
     }
 
     /// The warning about a listener that only a member opens.
@@ -110,6 +114,7 @@ public final class ProxyServer implements RunningServer {
     public synchronized void close() {
         if (closed.getCount() > 0) {
             port.close();
+            secret.ifPresent(SecretUpkeep::close);
             closed.countDown();
         }
     }

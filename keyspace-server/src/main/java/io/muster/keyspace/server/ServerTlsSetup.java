@@ -1,6 +1,11 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.SecretSettings;
+import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.OffsetClock;
 import io.muster.host.process.StartFailure;
@@ -66,7 +71,7 @@ record ServerTlsSetup(
         ServerTls metricsAndProxy = null;
         ServerTls peers = null;
         if (TlsPolicy.isSecure(config.addresses().listenOutside())) {
-            TlsFiles files = served(config, ofClients, config.addresses().listenOutside(), "client");
+            TlsSource files = served(config, ofClients, config.addresses().listenOutside(), "client");
             clients = ServerTls.of(files, policy.clients(), ofClients.rules());
             // The cluster's mode may tell the rules for clients and metrics apart later.
             metricsAndProxy = policy.metricsAndProxy().equals(policy.clients())
@@ -78,11 +83,32 @@ record ServerTlsSetup(
         if (TlsPolicy.isSecure(policy.peerUrls())) {
             peers = ServerTls.of(served(config, ofPeers, policy.peerUrls(), "peer"), policy.peers(), ofPeers.rules());
         }
+        if (config.tls().secret().isPresent()) {
+            SecretSettings secret = config.tls().secret().get().settings();
+            log().info(
+                            "using the cluster secret with fingerprint {}",
+                            secret.file().load());
+            return new ServerTlsSetup(
+                    clients,
+                    metricsAndProxy,
+                    peers,
+                    ClientTls.of(config.tls().toPeers(), ofPeers.rules(), null),
+                    ClientTls.of(SecretTls.ofClient(secret, new CertifiedClient.Proxy()), ofClients.rules(), null),
+                    policy);
+        }
         ClientTls toPeers = ofPeers.selfSigned()
                 ? ClientTls.believingAnybody(NO_FILES, ofPeers.rules().protocols())
                 : dialing(ofPeers, srvDomain(config, policy));
         ClientTls toClientPorts = forwardsWithClientFiles(policy) ? dialing(ofClients, null) : toPeers;
         return new ServerTlsSetup(clients, metricsAndProxy, peers, toPeers, toClientPorts, policy);
+    }
+
+    /// The TLS of the listeners for clients.
+    List<ServerTls> clientPorts() {
+        return Stream.of(clients, metricsAndProxy)
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
     }
 
     /// Applies rules to the ports, and logs their outcome.
@@ -173,8 +199,15 @@ record ServerTlsSetup(
         return records.domain();
     }
 
-    private static TlsFiles served(ServerConfig config, TlsSettings settings, List<ServerUrl> endpoints, String kind)
+    private static TlsSource served(ServerConfig config, TlsSettings settings, List<ServerUrl> endpoints, String kind)
             throws UnusableTls {
+        if (config.tls().secret().isPresent()) {
+            boolean peer = kind.equals("peer");
+            return SecretTls.ofPort(
+                    config.tls().secret().get().settings(),
+                    peer ? DerivedCa.Port.PEER : DerivedCa.Port.CLIENT,
+                    CertifiedHosts.of(config.addresses()));
+        }
         TlsFiles given = Objects.requireNonNullElse(settings.files(), NO_FILES);
         if (!settings.selfSigned()) {
             return given;

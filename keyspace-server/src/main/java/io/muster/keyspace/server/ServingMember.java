@@ -16,6 +16,7 @@ import io.muster.http.server.ClientSockets;
 import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.CertificateMeters;
 import io.muster.keyspace.access.Access;
+import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.v04.MachineChanges;
 import io.muster.keyspace.server.v04.MachineHeartbeat;
@@ -29,6 +30,7 @@ import io.muster.storage.TakenOverDir;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -48,13 +50,15 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             Optional<MonitoringPort> monitoring,
             ReadyLog ready,
             Optional<MachineHeartbeat> heartbeat,
-            Optional<AddressPublisher> publisher) {
+            Optional<AddressPublisher> publisher,
+            Optional<SecretUpkeep> secret) {
         void close() {
             ready.close();
             publisher.ifPresent(AddressPublisher::close);
             heartbeat.ifPresent(MachineHeartbeat::close);
             monitoring.ifPresent(MonitoringPort::close);
             api.close();
+            secret.ifPresent(SecretUpkeep::close);
             v3.close();
         }
     }
@@ -100,6 +104,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                 new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
         member.report(new VitalsSource(config, member, tls, policy));
         new CertificateMeters(tls::expiries).bindTo(meters);
+        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, Map::of);
         ClientApi api;
         try {
             api = ClientApi.start(
@@ -107,12 +112,14 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                     member,
                     origin,
                     config.clients(),
+                    config.tls().secret().map(SecretConfig::settings),
                     launch.mode(),
                     new V3Port.Source(config.v3(), v3::dispatcher, () -> expectsV3(member, launch.mode()), v3.memory()),
                     () -> config.v3().enabled() && policy.refusal().get().isEmpty(),
                     OffsetClock.ofProcess(),
                     meters);
         } catch (RuntimeException e) {
+            secret.ifPresent(SecretUpkeep::close);
             v3.close();
             member.close();
             throw e;
@@ -123,6 +130,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             monitoring = startMonitoring(config.addresses().listenMetrics(), tls, api);
         } catch (StartFailure | RuntimeException e) {
             api.close();
+            secret.ifPresent(SecretUpkeep::close);
             v3.close();
             member.close();
             throw e;
@@ -143,7 +151,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                                 config.source(),
                                 config.name(),
                                 config.peerUrls().getFirst()),
-                        AddressPublisher.begin(config, member, tls.toPeers()))));
+                        AddressPublisher.begin(config, member, tls.toPeers()),
+                        secret)));
     }
 
     @Override

@@ -37,6 +37,7 @@ record TlsCheck(Set<String> faults, Set<String> warnings) {
         TlsSettings clients = config.tls().clients();
         TlsSettings peers = config.tls().peers();
         warnings.addAll(policy.warnings());
+        config.tls().secret().ifPresent(secret -> attempt(secret.settings().file()::load));
         listener(clients, config.addresses().listenOutside(), ServerTlsSetup.fixtures(config, "client"));
         listener(peers, policy.peerUrls(), ServerTlsSetup.fixtures(config, "peer"));
         if (!peers.selfSigned()) {

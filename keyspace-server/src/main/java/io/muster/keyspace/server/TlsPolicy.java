@@ -113,15 +113,13 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
     ClientAuthentication metricsAndProxy() {
         ClientAuthentication clients = clients();
         return new ClientAuthentication(
-                clients.required(), clients.namesUser(), clients.required() && version >= ADDRESS_CHECK);
+                clients.required(), clients.namesUser(), clients.required() && checksAddresses());
     }
 
     ClientAuthentication peers() {
         boolean required = requiresCertificates(config.tls().peers());
         return new ClientAuthentication(
-                required,
-                false,
-                required && version >= ADDRESS_CHECK && !config.tls().skipsPeerAddressCheck());
+                required, false, required && checksAddresses() && !config.tls().skipsPeerAddressCheck());
     }
 
     /// Whether members found in SRV records must have a certificate for the domain. Without a private CA, a forged
@@ -141,7 +139,7 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
         List<String> warnings = new ArrayList<>();
         caAlone(config.tls().clients(), config.addresses().listenOutside(), "").ifPresent(warnings::add);
         caAlone(config.tls().peers(), peerUrls(), "peer-").ifPresent(warnings::add);
-        if (version == UNKNOWN && peers().required() && isSecure(peerUrls())) {
+        if (version == UNKNOWN && config.tls().secret().isEmpty() && peers().required() && isSecure(peerUrls())) {
             warnings.add(
                     "a peer's address is not matched against its certificate, as in etcd 2.3; --compat=3.4 enables this check");
         }
@@ -182,6 +180,11 @@ record TlsPolicy(ServerConfig config, int version, boolean caRequiresCertificate
         return Optional.of(flags + "accepts connections without a certificate, because "
                 + (settings.selfSigned() ? "--" + prefix + "auto-tls is set" : reason)
                 + "; etcd 3.4 and later otherwise reject them. Set --" + prefix + "client-cert-auth to require one");
+    }
+
+    // Addresses in a certificate that its owner has issued prove nothing.
+    private boolean checksAddresses() {
+        return version >= ADDRESS_CHECK && config.tls().secret().isEmpty();
     }
 
     private boolean requiresCertificates(TlsSettings settings) {

@@ -10,7 +10,7 @@ import io.muster.http.server.Exchange;
 import io.muster.http.server.Gatekeeper;
 import io.muster.http.server.PlainText;
 import io.muster.http.server.Routes;
-import io.muster.http.tls.ServerTls;
+import io.muster.http.tls.RequestCertificates;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.access.Role;
 import io.muster.keyspace.access.User;
@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
 /// permissions are checked later, against the state at that time. While access control is off, this costs one
 /// look at the state. Source: `auth_api.md` of etcd 2.3.
 public final class Authenticator implements Gatekeeper, AutoCloseable {
-    private static final List<HttpHeader> PROXIED =
-            List.of(HttpHeader.VIA, HttpHeader.FORWARDED, HttpHeader.X_FORWARDED_FOR);
+
+    private static final String NEEDS_SECRET =
+            "this request needs the cluster secret; use --cluster-secret-file and the https URL of a member, not of a proxy";
     private static final String SHOWN = Shown.class.getName();
     private static final String TOO_MANY_CHECKS = "too many passwords of this user are being checked; try again\n";
 
@@ -94,10 +95,11 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
 
     @Override
     public void deny(Exchange exchange) {
-        exchange.response().setStatus(401);
+        boolean lacksSecret = exchange.route().audience() == Audience.SECRET_HOLDERS;
+        String message = lacksSecret ? NEEDS_SECRET : "Insufficient credentials";
+        exchange.response().setStatus(lacksSecret ? 403 : 401);
         exchange.response().getHeaders().put(HttpHeader.CONTENT_TYPE, Routes.JSON);
-        Content.Sink.write(
-                exchange.response(), true, "{\"message\":\"Insufficient credentials\"}", exchange.callback());
+        Content.Sink.write(exchange.response(), true, "{\"message\":\"" + message + "\"}", exchange.callback());
     }
 
     /// Serves a request once its sender is known. That is at once if no password must be checked, otherwise
@@ -226,15 +228,10 @@ public final class Authenticator implements Gatekeeper, AutoCloseable {
                 : InetAddress.getLoopbackAddress();
     }
 
-    // A client with a certificate is the user that the certificate names, if that user exists. A proxy shows
-    // its own certificate for every client.
+    // A client with a certificate is the user that the certificate names, if that user exists.
     private static Caller shown(Request request, Access now) {
-        if (PROXIED.stream().anyMatch(request.getHeaders()::contains)) {
-            return Caller.GUEST;
-        }
-        Optional<User> user = ServerTls.commonName(
-                        request.getConnectionMetaData().getConnection().getEndPoint())
-                .flatMap(now::user);
+
+        Optional<User> user = RequestCertificates.userName(request).flatMap(now::user);
         return user.isPresent() ? new Caller.Known(user.get().name(), user.get().passwordHash()) : Caller.GUEST;
     }
 

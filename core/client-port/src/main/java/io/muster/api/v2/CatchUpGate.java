@@ -24,6 +24,7 @@ record CatchUpGate(MemberStores member, V3Roots v3, Authenticator authenticator,
     public Set<Audience> audiences() {
         Set<Audience> audiences = EnumSet.copyOf(authenticator.audiences());
         audiences.add(Audience.V3_USERS);
+        audiences.add(Audience.SECRET_HOLDERS);
         return audiences;
     }
 

@@ -15,7 +15,9 @@ import io.muster.api.keys.ClientSettings;
 import io.muster.api.keys.KeysHandler;
 import io.muster.api.v3.gateway.GatewayRoutes;
 import io.muster.api.v3.port.V3Port;
+import io.muster.common.admission.Audience;
 import io.muster.common.admission.StoreDescriptors;
+import io.muster.common.secret.SecretSettings;
 import io.muster.http.server.Cors;
 import io.muster.http.server.HttpServerSetup;
 import io.muster.http.server.PortUsage;
@@ -25,6 +27,7 @@ import io.muster.member.MemberView;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -52,6 +55,7 @@ public final class ClientApi implements AutoCloseable {
     private final ProbesApi probes;
     private final MonitoringApi monitoring;
     private final ClientSettings settings;
+    private final Optional<SecretSettings> secret;
     private final Supplier<Dialect> syntax;
     private final V2Switch v2;
     private final Supplier<Emulation> emulation;
@@ -66,6 +70,7 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             String origin,
             ClientSettings settings,
+            Optional<SecretSettings> secret,
             Supplier<Emulation> emulation,
             V3Port.Source v3,
             BooleanSupplier servesV3,
@@ -92,6 +97,7 @@ public final class ClientApi implements AutoCloseable {
         this.probes = new ProbesApi(quorum, health);
         this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
+        this.secret = secret;
         this.servesV3 = servesV3;
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
@@ -107,12 +113,13 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             String origin,
             ClientSettings settings,
+            Optional<SecretSettings> secret,
             Supplier<Emulation> emulation,
             V3Port.Source v3,
             BooleanSupplier servesV3,
             InstantSource clock,
             PrometheusMeterRegistry meters) {
-        return start(sockets, member, origin, settings, emulation, v3, servesV3, clock, meters, Passwords.COST);
+        return start(sockets, member, origin, settings, secret, emulation, v3, servesV3, clock, meters, Passwords.COST);
     }
 
     /// @param passwordCost the bcrypt cost, which tests lower
@@ -121,14 +128,15 @@ public final class ClientApi implements AutoCloseable {
             MemberView member,
             String origin,
             ClientSettings settings,
+            Optional<SecretSettings> secret,
             Supplier<Emulation> emulation,
             V3Port.Source v3,
             BooleanSupplier servesV3,
             InstantSource clock,
             PrometheusMeterRegistry meters,
             int passwordCost) {
-        ClientApi api =
-                new ClientApi(sockets, member, origin, settings, emulation, v3, servesV3, clock, meters, passwordCost);
+        ClientApi api = new ClientApi(
+                sockets, member, origin, settings, secret, emulation, v3, servesV3, clock, meters, passwordCost);
         api.javalin.start();
         api.lookAtLeader();
         return api;
@@ -181,8 +189,14 @@ public final class ClientApi implements AutoCloseable {
             addConsoleTo(routes);
         }
         new MembersApi(member, syntax, emulation, clock).addTo(routes);
-        new JoinApi(member, () -> v2.isOpen() || servesV3.getAsBoolean()).addTo(routes);
-        new LeaveApi(member, () -> v2.isOpen() || servesV3.getAsBoolean()).addTo(routes);
+        var membership = new MessageRoutes(routes, () -> v2.isOpen() || servesV3.getAsBoolean());
+        new JoinApi(
+                        member,
+                        secret.filter(given -> !given.transition()).isPresent()
+                                ? Audience.SECRET_HOLDERS
+                                : Audience.ADMIN)
+                .addTo(membership);
+        new LeaveApi(member).addTo(membership);
         new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);

@@ -1,5 +1,6 @@
 package io.muster.api.v2;
 
+import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -28,41 +29,30 @@ import java.util.function.Function;
 ///
 /// @param admissions proposes an admission on behalf of the caller
 record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admissions) {
-    /// A refusal, with its HTTP status.
-    static final class NotAdmitted extends Exception {
-        private static final long serialVersionUID = 1;
-
-        final int status;
-
-        NotAdmitted(int status, String message) {
-            super(message, null, false, false);
-            this.status = status;
-        }
-    }
 
     private record Planned(JoinPlan plan, Admission admission) {}
 
-    JoinPlan plan(Candidate candidate) throws NotAdmitted {
+    JoinPlan plan(Candidate candidate) throws Denial {
         return prepare(new Applicant(candidate), rules -> rules.place(candidate))
                 .plan();
     }
 
-    JoinPlan plan(Applicant applicant) throws NotAdmitted {
+    JoinPlan plan(Applicant applicant) throws Denial {
         return prepare(applicant, rules -> rules.place(applicant)).plan();
     }
 
-    Admitted commit(JoinOrder order) throws NotAdmitted {
+    Admitted commit(JoinOrder order) throws Denial {
         return commit(prepare(new Applicant(order.candidate()), rules -> rules.place(order.candidate())), order.plan());
     }
 
-    Admitted commit(AutoOrder order) throws NotAdmitted {
+    Admitted commit(AutoOrder order) throws Denial {
         return commit(prepare(order.applicant(), rules -> rules.place(order.applicant())), order.plan());
     }
 
-    private Planned prepare(Applicant applicant, Function<JoinRules, JoinOffer> offer) throws NotAdmitted {
+    private Planned prepare(Applicant applicant, Function<JoinRules, JoinOffer> offer) throws Denial {
         Candidate candidate = applicant.candidate();
         if (!new QuorumProbe(member).agrees().join()) {
-            throw new NotAdmitted(
+            throw new Denial(
                     503,
                     "it has no quorum; start the other members or, if they are permanently lost, run etcdctl recover on a survivor");
         }
@@ -70,7 +60,7 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
         JoinRules rules = member.joinRules();
         for (MemberInfo match : rules.matching(applicant)) {
             if (isLive(match, members)) {
-                throw new NotAdmitted(
+                throw new Denial(
                         409,
                         "member " + match.hexId() + " at " + String.join(",", match.peerUrls())
                                 + " is running, and has "
@@ -84,22 +74,22 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
         return switch (offer.apply(rules)) {
             case JoinOffer.Open(Admission admission, long suspect) ->
                 new Planned(new JoinPlan(member.clusterId(), member.history(), suspect, members), admission);
-            case JoinOffer.Busy(String reason) -> throw new NotAdmitted(503, reason);
-            case JoinOffer.Conflict(String reason) -> throw new NotAdmitted(409, reason);
-            case JoinOffer.Full(String reason) -> throw new NotAdmitted(JoinProtocol.NO_PLACE, reason);
+            case JoinOffer.Busy(String reason) -> throw new Denial(503, reason);
+            case JoinOffer.Conflict(String reason) -> throw new Denial(409, reason);
+            case JoinOffer.Full(String reason) -> throw new Denial(JoinProtocol.NO_PLACE, reason);
         };
     }
 
-    private Admitted commit(Planned planned, JoinPlan ordered) throws NotAdmitted {
+    private Admitted commit(Planned planned, JoinPlan ordered) throws Denial {
         if (!planned.plan().hasEffectOf(ordered)) {
-            throw new NotAdmitted(503, "the members have changed meanwhile");
+            throw new Denial(503, "the members have changed meanwhile");
         }
         admit(planned.admission());
         return new Admitted(planned.admission().member().id(), member.members());
     }
 
     // It may be cut off from this member only.
-    private boolean isLive(MemberInfo suspect, List<MemberInfo> members) throws NotAdmitted {
+    private boolean isLive(MemberInfo suspect, List<MemberInfo> members) throws Denial {
         if (suspect.id() == member.id() || member.isConnected(suspect.id())) {
             return true;
         }
@@ -108,7 +98,7 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
                 Vitals vitals = member.figures(witness)
                         .join()
                         .map(MemberFigures::vitals)
-                        .orElseThrow(() -> new NotAdmitted(
+                        .orElseThrow(() -> new Denial(
                                 503,
                                 "member " + witness.hexId() + " has not confirmed that member " + suspect.hexId()
                                         + " is unreachable; if it runs an earlier release, upgrade it"));
@@ -120,13 +110,13 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
         return false;
     }
 
-    private void admit(Admission admission) throws NotAdmitted {
+    private void admit(Admission admission) throws Denial {
         CommandOutcome outcome = admissions.apply(admission);
         if (outcome instanceof Failure failure) {
-            throw new NotAdmitted(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
+            throw new Denial(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
         }
         if (outcome instanceof MembershipOutcome decided && decided.verdict() != MemberVerdict.DONE) {
-            throw new NotAdmitted(
+            throw new Denial(
                     503,
                     switch (decided.verdict()) {
                         case TOO_FEW_STARTED, UNHEALTHY ->

@@ -1,10 +1,7 @@
 package io.muster.api.v2;
 
-import io.javalin.http.Context;
+import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
-import io.muster.common.admission.Body;
-import io.muster.http.server.Exchange;
-import io.muster.http.server.Routes;
 import io.muster.keyspace.CommandOutcome;
 import io.muster.keyspace.ErrorCode;
 import io.muster.keyspace.Failure;
@@ -16,92 +13,55 @@ import io.muster.keyspace.reboot.LockOutcome;
 import io.muster.keyspace.reboot.RebootLock;
 import io.muster.keyspace.reboot.Reboots;
 import io.muster.member.MemberView;
-import io.muster.member.cluster.JoinProtocol;
 import io.muster.member.cluster.LeaveProtocol;
 import io.muster.member.cluster.LeaveProtocol.LeaveOrder;
 import io.muster.member.cluster.LeaveProtocol.Roster;
 import io.muster.member.cluster.LeaveProtocol.RosterQuery;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /// The routes of [LeaveProtocol]. They need the same permission as `/v2/members`.
-///
-/// @param open whether this member serves any API that changes members
-record LeaveApi(MemberView member, BooleanSupplier open) {
+record LeaveApi(MemberView member) {
     private static final String NO_QUORUM = "it has no quorum; start the other members";
+    private static final String COMMAND = "node-agent leave";
 
-    private interface Step {
-        void take(AdminChange admin, byte[] body) throws IOException, LeaveRefusal;
-    }
-
-    private static final class LeaveRefusal extends Exception {
-        private static final long serialVersionUID = 1;
-
-        final int status;
-
-        LeaveRefusal(int status, String message) {
-            super(message, null, false, false);
-            this.status = status;
-        }
-    }
-
-    void addTo(Routes routes) {
-        add(
-                routes,
-                LeaveProtocol.ROSTER,
-                (_, body) -> confirm(JoinProtocol.read(body, RosterQuery.class).clusterId()));
-        add(routes, LeaveProtocol.LEAVE, (admin, body) -> leave(admin, JoinProtocol.read(body, LeaveOrder.class)));
-    }
-
-    private void add(Routes routes, String path, Step step) {
-        routes.serve(path, "POST", Audience.ADMIN, Body.JSON, context -> {
-            byte[] body = context.bodyAsBytes();
-            var admin = new AdminChange(member, Exchange.of(context));
-            context.future(() ->
-                    CompletableFuture.runAsync(() -> respond(context, step, admin, body), Thread::startVirtualThread));
+    void addTo(MessageRoutes routes) {
+        routes.add(LeaveProtocol.ROSTER, Audience.ADMIN, COMMAND, RosterQuery.class, (query, _) -> {
+            confirm(query.clusterId());
+            return roster();
+        });
+        routes.add(LeaveProtocol.LEAVE, Audience.ADMIN, COMMAND, LeaveOrder.class, (order, exchange) -> {
+            leave(new AdminChange(member, exchange), order);
+            return roster();
         });
     }
 
-    private void respond(Context context, Step step, AdminChange admin, byte[] body) {
-        if (!open.getAsBoolean()) {
-            Routes.message(context, 403, "it serves neither API; start it with --enable-v2=true or --enable-v3=true");
-            return;
-        }
-        try {
-            step.take(admin, body);
-            var roster = new Roster(member.clusterId(), member.members(), member.voters(), member.targetSize());
-            context.status(200).contentType(Routes.JSON).result(JoinProtocol.write(roster));
-        } catch (LeaveRefusal e) {
-            Routes.message(context, e.status, String.valueOf(e.getMessage()));
-        } catch (IOException _) {
-            Routes.message(context, 400, "the body is malformed; use node-agent leave");
-        }
+    private Roster roster() {
+        return new Roster(member.clusterId(), member.members(), member.voters(), member.targetSize());
     }
 
-    private void confirm(long clusterId) throws LeaveRefusal {
+    private void confirm(long clusterId) throws Denial {
         if (clusterId != 0 && clusterId != member.clusterId()) {
-            throw new LeaveRefusal(
+            throw new Denial(
                     400,
                     "it belongs to cluster " + Long.toHexString(member.clusterId()) + ", not to "
                             + Long.toHexString(clusterId) + "; name a client URL of that cluster");
         }
         if (member.keyspace().barrier().join().isPresent()) {
-            throw new LeaveRefusal(503, NO_QUORUM);
+            throw new Denial(503, NO_QUORUM);
         }
     }
 
-    private void leave(AdminChange admin, LeaveOrder order) throws LeaveRefusal {
+    private void leave(AdminChange admin, LeaveOrder order) throws Denial {
         long id = order.id();
         confirm(order.clusterId());
         Optional<MemberInfo> present =
                 member.members().stream().filter(each -> each.id() == id).findFirst();
         if (present.isPresent() || !member.wasRemoved(id)) {
             if (order.machine().isEmpty() && (id == member.id() || member.isConnected(id))) {
-                throw new LeaveRefusal(
+                throw new Denial(
                         409,
                         "member " + Long.toHexString(id)
                                 + " is running; run node-agent leave on its machine, or stop it first");
@@ -124,7 +84,7 @@ record LeaveApi(MemberView member, BooleanSupplier open) {
         require(admin.propose(() -> member.leave(id)).join(), id);
     }
 
-    private void releaseRebootLocks(MemberInfo leaving, String machine) throws LeaveRefusal {
+    private void releaseRebootLocks(MemberInfo leaving, String machine) throws Denial {
         Keyspace keyspace = member.keyspace();
         for (Reboots.Slot slot : Reboots.of(member::look).slots()) {
             if ((slot.isOf(leaving) || slot.holder().equals(machine))
@@ -133,7 +93,7 @@ record LeaveApi(MemberView member, BooleanSupplier open) {
                                     .join()
                             instanceof LockOutcome.Refused refused
                     && refused.reason() == LockOutcome.Reason.UNAVAILABLE) {
-                throw new LeaveRefusal(503, "cannot release the reboot lock of " + slot.holder());
+                throw new Denial(503, "cannot release the reboot lock of " + slot.holder());
             }
         }
     }
@@ -150,22 +110,22 @@ record LeaveApi(MemberView member, BooleanSupplier open) {
         }
     }
 
-    private void require(CommandOutcome outcome, long id) throws LeaveRefusal {
+    private void require(CommandOutcome outcome, long id) throws Denial {
         if (outcome instanceof Failure failure) {
-            throw new LeaveRefusal(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
+            throw new Denial(failure.code() == ErrorCode.UNAUTHORIZED ? 401 : 503, failure.cause());
         }
         if (outcome instanceof MembershipOutcome(MemberVerdict verdict, long _) && verdict != MemberVerdict.DONE) {
             String subject = "member " + Long.toHexString(id);
             throw switch (member.voters().equals(Set.of(id)) ? MemberVerdict.LAST_VOTER : verdict) {
-                case LAST_VOTER -> new LeaveRefusal(409, subject + " is the last voter; add another member first");
+                case LAST_VOTER -> new Denial(409, subject + " is the last voter; add another member first");
                 case UNHEALTHY, TOO_FEW_STARTED ->
-                    new LeaveRefusal(
+                    new Denial(
                             409,
                             "without " + subject
                                     + ", too few running voters would be left for a quorum; start the others, or remove lost ones with"
                                     + " node-agent leave --member NAME");
-                case UNKNOWN -> new LeaveRefusal(409, "the cluster has no " + subject + "; see etcdctl member list");
-                default -> new LeaveRefusal(503, "the members have changed meanwhile");
+                case UNKNOWN -> new Denial(409, "the cluster has no " + subject + "; see etcdctl member list");
+                default -> new Denial(503, "the members have changed meanwhile");
             };
         }
     }

@@ -7,6 +7,8 @@ import io.muster.http.server.PortUsage;
 import io.muster.http.server.Redirect;
 import io.muster.http.server.RequestPath;
 import io.muster.http.server.Routes;
+import io.muster.http.tls.RequestCertificates;
+import java.security.cert.CertificateException;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -28,6 +30,13 @@ final class RequestDispatcher extends EntryHandler {
 
     @Override
     protected @Nullable RequestPath prepare(RequestPath path, Request request, Response response, Callback callback) {
+        try {
+            RequestCertificates.admitForwarded(request);
+        } catch (CertificateException e) {
+            response.getHeaders().put(HttpHeader.CONNECTION, "close");
+            PlainText.send(403, e.getMessage() + "\n", response, callback);
+            return null;
+        }
         cors.allow(request, response);
         if (request.getMethod().equals("OPTIONS")) {
             response.setStatus(200);

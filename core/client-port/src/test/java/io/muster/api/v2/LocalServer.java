@@ -85,6 +85,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
                 this,
                 "",
                 settings,
+                Optional.empty(),
                 () -> new Emulation(
                         settings.dialect(),
                         settings.dialect(),

@@ -50,6 +50,9 @@ final class LinkDialer {
     LinkChannel dial(String url) throws IOException {
         URI uri = URI.create(url);
         boolean secure = Authority.isSecure(uri);
+        if (tls != null) {
+            tls.requireAllowed(secure);
+        }
         Authority authority = Authority.of(uri)
                 .filter(_ -> secure || Authority.isUnix(uri) || "http".equals(uri.getScheme()))
                 .orElseThrow(() -> new IOException("its peer URL " + url + " is not of the form http://host:port"));

@@ -2,6 +2,7 @@ package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
 import io.muster.api.keys.ClientSettings;
+import io.muster.common.etcd.ClusterSecret;
 import io.muster.host.process.StartFailure;
 import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
@@ -59,7 +60,7 @@ final class ConfigReader {
                 .read(addresses.listenOutside(), mode() == ServerMode.PROXY ? List.of() : addresses.listenPeers());
         long minFreeBytes = values.bytes("min-free-bytes");
         ProxySettings proxy = proxy();
-        Optional<JoinSettings> join = JoinSettings.read(values, tls.clients(), faults::add);
+        Optional<JoinSettings> join = JoinSettings.read(values, tls, faults::add);
 
         refuseIfFaulty();
         return new ServerConfig(
@@ -94,8 +95,10 @@ final class ConfigReader {
 
     private void refuseIfFaulty() throws StartFailure {
         List<String> usage = values.usageFaults();
-        List<String> all =
-                Stream.of(usage, values.faults(), faults).flatMap(List::stream).toList();
+        List<String> all = Stream.of(usage, values.faults(), faults)
+                .flatMap(List::stream)
+                .map(ClusterSecret::redact)
+                .toList();
         if (!usage.isEmpty()) {
             throw new StartFailure(
                     StartFailure.USAGE,

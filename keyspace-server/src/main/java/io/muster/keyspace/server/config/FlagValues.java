@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.config;
 
 import io.muster.api.Dialect;
+import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.etcd.EtcdFlags;
 import io.muster.common.etcd.Flag;
 import io.muster.common.etcd.Flag.Kind;
@@ -122,7 +123,13 @@ final class FlagValues {
             return given.getOrDefault(flag, flag.preset());
         }
         // The second URL has a port of etcd 0.4. Earlier releases opened it with --compat 3.4 and 3.5 too.
-        return dialect.isAtLeast(Dialect.V3_6) ? flag.preset().replaceFirst(",.*", "") : flag.preset();
+        String urls = dialect.isAtLeast(Dialect.V3_6) ? flag.preset().replaceFirst(",.*", "") : flag.preset();
+        return requiresTls() ? urls.replace("http://", "https://") : urls;
+    }
+
+    /// Whether a cluster secret makes `https` the default scheme.
+    boolean requiresTls() {
+        return isGiven(SecretConfig.FILE) && !isOn(SecretConfig.TRANSITION);
     }
 
     boolean isOn(String name) {
@@ -240,7 +247,10 @@ final class FlagValues {
             }
             Flag flag = byVariable.get(variable);
             // Container images set ETCD_VERSION to the version that they contain.
-            if (flag == null || (flag.name().equals("version") && value.matches("latest|v?[0-9]+\\..*"))) {
+            if (variable.equals(PREFIX + "CLUSTER_SECRET")) {
+                faults.add(variable + " is not supported; save the secret in a file, and name that in " + variable
+                        + "_FILE");
+            } else if (flag == null || (flag.name().equals("version") && value.matches("latest|v?[0-9]+\\..*"))) {
                 // The value is not logged, because variables of containers often contain passwords.
                 warnings.add("unrecognized environment variable " + variable);
             } else if (given.containsKey(flag)) {
@@ -253,7 +263,7 @@ final class FlagValues {
                                 () -> notices.add("recognized and used environment variable " + variable + "="
                                         + (flag.kind() instanceof Kind.Secret
                                                 ? "***"
-                                                : value.replaceFirst("//[^/@]*@", "//***@"))));
+                                                : ClusterSecret.redact(value).replaceFirst("//[^/@]*@", "//***@"))));
             }
         });
     }

@@ -2,12 +2,11 @@ package io.muster.keyspace.server.config;
 
 import io.muster.common.etcd.ReplaceAfter;
 import io.muster.common.tls.TlsFiles;
-import io.muster.http.tls.TlsSettings;
+import io.muster.common.tls.TlsSource;
 import io.muster.member.cluster.PeerUrl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -18,10 +17,10 @@ import java.util.stream.Stream;
 /// @param login `name:password`; empty for none
 /// @param tls the files for connections to client ports
 /// @param replaceAfter how long any member must have been unreachable to be replaced; zero for never
-public record JoinSettings(List<String> endpoints, String login, TlsFiles tls, Duration replaceAfter) {
+public record JoinSettings(List<String> endpoints, String login, TlsSource tls, Duration replaceAfter) {
 
     /// Empty without `--join`.
-    static Optional<JoinSettings> read(FlagValues values, TlsSettings clients, Consumer<String> faults) {
+    static Optional<JoinSettings> read(FlagValues values, TlsConfig config, Consumer<String> faults) {
         String join = values.text("join");
         String after = values.text("join-replace-after");
         ReplaceAfter.fault(after, !join.isEmpty())
@@ -54,15 +53,16 @@ public record JoinSettings(List<String> endpoints, String login, TlsFiles tls, D
             faults.accept("--join-cert and --join-key go together; set both or none");
             return Optional.empty();
         }
-        TlsFiles own = Objects.requireNonNullElse(clients.outgoing(), new TlsFiles(null, null, List.of()));
+        TlsFiles own = TlsConfig.outgoing(config.clients());
         Path ca = values.path("join-cacert");
         List<Path> authorities = ca == null ? own.authorities() : List.of(ca);
+        TlsFiles files = certificate == null
+                ? new TlsFiles(own.certificate(), own.key(), authorities)
+                : new TlsFiles(certificate, key, authorities);
         return Optional.of(new JoinSettings(
                 endpoints,
                 login,
-                certificate == null
-                        ? new TlsFiles(own.certificate(), own.key(), authorities)
-                        : new TlsFiles(certificate, key, authorities),
+                config.secret().isPresent() ? config.toClientPorts() : files,
                 ReplaceAfter.parse(after)));
     }
 

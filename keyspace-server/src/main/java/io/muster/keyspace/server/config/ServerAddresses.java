@@ -149,7 +149,8 @@ public record ServerAddresses(
         }
 
         private String scheme(String kind) {
-            boolean secure = values.isGiven(kind + "cert-file") || values.isGiven(kind + "key-file");
+            boolean secure =
+                    values.requiresTls() || values.isGiven(kind + "cert-file") || values.isGiven(kind + "key-file");
             return secure ? "https://" : "http://";
         }
     }

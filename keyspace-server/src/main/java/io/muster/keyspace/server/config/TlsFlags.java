@@ -44,8 +44,10 @@ record TlsFlags(FlagValues values, List<String> faults) {
     /// @param peers the peer URLs that this server listens on
     TlsConfig read(List<ServerUrl> clients, List<ServerUrl> peers) {
         TlsProtocols protocols = new TlsProtocolFlags(values, faults).read();
-        TlsSettings ofClients = read("client", "", clients, protocols);
-        TlsSettings ofPeers = read("peer", "peer-", peers, protocols);
+        Optional<SecretConfig> secret = SecretConfig.read(values, faults::add);
+        var ofSecret = new TlsSettings(null, null, true, false, TlsRules.of(protocols));
+        TlsSettings ofClients = secret.isPresent() ? ofSecret : read("client", "", clients, protocols);
+        TlsSettings ofPeers = secret.isPresent() ? ofSecret : read("peer", "peer-", peers, protocols);
         int given = values.count(VALIDITY);
         // In etcd's configuration file, 0 selects the default.
         int years = given == 0 && values.isGiven("config-file") ? 1 : given;
@@ -58,7 +60,8 @@ record TlsFlags(FlagValues values, List<String> faults) {
                 years,
                 values.isOn(SKIP_SAN) || values.isOn("experimental-" + SKIP_SAN),
                 firstGiven(etcd3Flags()),
-                firstGiven(SHARED.stream()));
+                firstGiven(SHARED.stream()),
+                secret);
     }
 
     /// The flags that only a configuration for etcd 3 has.

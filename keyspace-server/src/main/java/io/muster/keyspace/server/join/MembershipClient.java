@@ -1,6 +1,5 @@
 package io.muster.keyspace.server.join;
 
-import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
@@ -9,6 +8,7 @@ import io.muster.http.tls.TlsSettings;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.config.TlsConfig;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.LeaveProtocol;
@@ -25,7 +25,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 
 /// The requests of [LeaveProtocol], with the certificates of a server on this machine.
@@ -62,7 +61,7 @@ public final class MembershipClient implements AutoCloseable {
         var settings = new JoinSettings(
                 List.of(),
                 login.isEmpty() ? config.join().map(JoinSettings::login).orElse("") : login,
-                config.join().map(JoinSettings::tls).orElseGet(() -> outgoing(clients)),
+                config.join().map(JoinSettings::tls).orElseGet(config.tls()::toClientPorts),
                 Duration.ZERO);
         this.client = new JoinClient(settings, clients.rules());
     }
@@ -151,14 +150,11 @@ public final class MembershipClient implements AutoCloseable {
         TlsSettings peers = config.tls().peers();
         try {
             return peers.selfSigned()
-                    ? ClientTls.believingAnybody(outgoing(peers), peers.rules().protocols())
-                    : ClientTls.of(outgoing(peers), peers.rules(), null);
+                    ? ClientTls.believingAnybody(
+                            TlsConfig.outgoing(peers), peers.rules().protocols())
+                    : ClientTls.of(config.tls().toPeers(), peers.rules(), null);
         } catch (UnusableTls e) {
             throw new StartFailure("cannot use the member's peer TLS files: " + e.line(), e);
         }
-    }
-
-    private static TlsFiles outgoing(TlsSettings settings) {
-        return Objects.requireNonNullElse(settings.outgoing(), new TlsFiles(null, null, List.of()));
     }
 }

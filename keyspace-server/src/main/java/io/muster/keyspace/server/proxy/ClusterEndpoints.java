@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.proxy;
 
+import io.muster.common.etcd.SecretFlags;
 import io.muster.common.os.Reason;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -158,7 +159,9 @@ public final class ClusterEndpoints implements AutoCloseable {
             return;
         }
         modes.accept(cluster.get().mode());
-        List<String> clients = urls(cluster.get(), MemberInfo::clientUrls);
+        List<String> clients = urls(cluster.get(), MemberInfo::clientUrls).stream()
+                .filter(url -> tls.allowsPlain() || SecretFlags.plainUrl(url).isEmpty())
+                .toList();
         if (!clients.equals(sorted(clientUrls))) {
             LOG.info("endpoints found {}", clients);
         }

@@ -1,6 +1,7 @@
 package io.muster.keyspace.server.proxy;
 
 import io.muster.http.client.Authority;
+import io.muster.http.tls.RequestCertificates;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -119,6 +120,7 @@ final class ForwardAttempt implements Response.AsyncContentListener {
     private void putHeaders(HttpFields.Mutable headers) {
         org.eclipse.jetty.server.Request asked = forwarding.request();
         HopByHopHeaders.copy(asked.getHeaders(), headers);
+        RequestCertificates.passOn(asked, headers);
         headers.remove(HttpHeader.HOST);
         headers.remove(HttpHeader.CONTENT_LENGTH);
         headers.remove(HttpHeader.EXPECT);

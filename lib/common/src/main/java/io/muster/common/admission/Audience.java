@@ -14,6 +14,8 @@ public enum Audience {
     V3_USERS,
     /// Whoever the member behind a proxy admits.
     UPSTREAM_USERS,
+    /// Clients that prove possession of the cluster secret on their own connection, whatever the users and roles.
+    SECRET_HOLDERS,
     /// The port's administrator: root while authentication is enabled, or the holder of the port's secret. Other
     /// callers never reach the route, and their bodies are discarded.
     ADMIN

@@ -38,6 +38,9 @@ public final class EtcdFlags {
             "check-config",
             "client-timeout",
             "client-cert-allowed-cn",
+            "cluster-secret-file",
+            "cluster-secret-transition",
+            "cluster-size",
             "compat",
             "enable-v3",
             "fleet-lock",
@@ -47,6 +50,7 @@ public final class EtcdFlags {
             "join-cert",
             "join-key",
             "join-cacert",
+            "local-tls-dir",
             "max-body-bytes",
             "max-cluster-version",
             "max-connections",
@@ -189,7 +193,27 @@ public final class EtcdFlags {
                 obeyed("peer-key-file", TEXT, "", "private key for --peer-cert-file"),
                 obeyed("peer-client-cert-auth", SWITCH, "false", "require and verify peer client certificates"),
                 obeyed("peer-trusted-ca-file", TEXT, "", "CA bundle that verifies peer certificates"),
-                obeyed("peer-auto-tls", SWITCH, "false", "use self-signed, unverified peer certificates (etcd 3.4)"));
+                obeyed("peer-auto-tls", SWITCH, "false", "use self-signed, unverified peer certificates (etcd 3.4)"),
+                obeyed(
+                        "cluster-secret-file",
+                        TEXT,
+                        "",
+                        "file with the cluster secret, which enables mutual TLS on all ports"),
+                obeyed(
+                        "cluster-secret-transition",
+                        SWITCH,
+                        "false",
+                        "allow http URLs while an existing cluster adopts a cluster secret"),
+                obeyed(
+                        "cluster-size",
+                        new Kind.Count(),
+                        "3",
+                        "with a cluster secret, the number of initial members that discovery must report"),
+                obeyed(
+                        "local-tls-dir",
+                        TEXT,
+                        "",
+                        "with a cluster secret, where to keep a client certificate for local programs (default: /run/muster/tls, if this user owns it)"));
     }
 
     private static List<Flag> logging() {

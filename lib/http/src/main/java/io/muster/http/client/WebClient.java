@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.InputStreamResponseListener;
@@ -131,6 +132,11 @@ public final class WebClient implements AutoCloseable {
     }
 
     private WebResponse<InputStream> ask(WebRequest request, long began) throws RequestFailure, InterruptedException {
+        try {
+            tls.requireAllowed(Authority.isSecure(request.url()));
+        } catch (SSLException e) {
+            throw RequestFailure.because(e, false, null);
+        }
         AtomicBoolean sent = new AtomicBoolean();
         Request asked = jettyRequest(request, began).onRequestBegin(_ -> sent.set(true));
         InputStreamResponseListener listener = new InputStreamResponseListener();

@@ -9,6 +9,7 @@ import io.muster.common.admission.RequestMemory;
 import io.muster.common.admission.Route;
 import io.muster.common.admission.RouteTable;
 import io.muster.common.admission.Shortage;
+import io.muster.http.tls.RequestCertificates;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -143,7 +144,9 @@ public final class Exchange implements Consumer<@Nullable Object> {
 
     void begin() {
         entry = port.routes.find(this);
-        if (route().audience() == Audience.ANYONE || route().audience() == Audience.V3_USERS) {
+        if (route().audience() == Audience.ANYONE
+                || route().audience() == Audience.V3_USERS
+                || route().audience() == Audience.SECRET_HOLDERS) {
             accept(null);
         } else {
             port.routes.gatekeeper.identify(this);
@@ -258,7 +261,7 @@ public final class Exchange implements Consumer<@Nullable Object> {
                         ? usage().bodyBytes
                         : usage().unauthorizedBodyBytes;
             case V3_USERS -> usage().v3BodyBytes;
-            case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, ADMIN -> usage().bodyBytes;
+            case ANYONE, TOKEN_HOLDERS, UPSTREAM_USERS, SECRET_HOLDERS, ADMIN -> usage().bodyBytes;
         };
     }
 
@@ -280,8 +283,11 @@ public final class Exchange implements Consumer<@Nullable Object> {
         };
     }
 
-    /// Whether the route is for the administrator and the caller is not, under the current permissions.
+    /// Whether the caller is outside the audience of a restricted route, under the current permissions.
     public boolean isDenied() {
+        if (route().audience() == Audience.SECRET_HOLDERS) {
+            return !RequestCertificates.holdsSecret(endPoint());
+        }
         return route().audience() == Audience.ADMIN && !port.routes.gatekeeper.isAdmin(this);
     }
 }

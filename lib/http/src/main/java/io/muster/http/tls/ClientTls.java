@@ -1,10 +1,12 @@
 package io.muster.http.tls;
 
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class ClientTls {
     private static final Logger LOG = LoggerFactory.getLogger(ClientTls.class);
 
-    private final TlsFiles files;
+    private final TlsSource files;
     private final boolean believesAnybody;
     private final TlsRules rules;
     private final @Nullable String serverName;
@@ -28,7 +30,7 @@ public final class ClientTls {
     private Optional<TlsFiles.Validity> validity = Optional.empty();
     private @Nullable SSLContext context;
 
-    private ClientTls(TlsFiles files, boolean believesAnybody, TlsRules rules, @Nullable String serverName)
+    private ClientTls(TlsSource files, boolean believesAnybody, TlsRules rules, @Nullable String serverName)
             throws UnusableTls {
         this.files = files;
         this.believesAnybody = believesAnybody;
@@ -36,21 +38,23 @@ public final class ClientTls {
         this.serverName = serverName;
         this.stamp = stamp();
         // The runtime's trusted authorities take a while to read, and most servers never need them.
-        boolean plain = files.certificate() == null && files.authorities().isEmpty();
+        boolean plain = files instanceof TlsFiles pem
+                && pem.certificate() == null
+                && pem.authorities().isEmpty();
         this.context = plain ? null : read();
     }
 
     /// Reads the files.
     ///
     /// @throws UnusableTls naming the file, and the certificate if there is one
-    public static ClientTls of(TlsFiles files) throws UnusableTls {
+    public static ClientTls of(TlsSource files) throws UnusableTls {
         return of(files, TlsRules.NONE, null);
     }
 
     /// Reads the files of a client with further restrictions.
     ///
     /// @param serverName the name that every server's certificate must match; null for the host that is dialed
-    public static ClientTls of(TlsFiles files, TlsRules rules, @Nullable String serverName) throws UnusableTls {
+    public static ClientTls of(TlsSource files, TlsRules rules, @Nullable String serverName) throws UnusableTls {
         rules.load();
         return new ClientTls(files, false, rules, serverName);
     }
@@ -77,7 +81,7 @@ public final class ClientTls {
         try {
             SSLContext read = read();
             if (current != null) {
-                LOG.info("reloaded the TLS files for outgoing connections certificate={}", files.certificate());
+                LOG.info("reloaded the TLS files for outgoing connections certificate={}", files.origin());
             }
             context = read;
             return read;
@@ -87,6 +91,18 @@ public final class ClientTls {
             }
             LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
             return current;
+        }
+    }
+
+    public boolean allowsPlain() {
+        return files.allowsPlain();
+    }
+
+    /// Refuses a plain URL if the servers must prove that they have the cluster secret.
+    public void requireAllowed(boolean secure) throws SSLException {
+        if (!secure && !files.allowsPlain()) {
+            throw new SSLException(
+                    "a server with a cluster secret connects to https URLs only; change the URL, or set --cluster-secret-transition while the cluster adopts the secret");
         }
     }
 
@@ -122,14 +138,16 @@ public final class ClientTls {
 
     /// The validity of the files that the next connection uses.
     public synchronized Optional<TlsFiles.Validity> validity() {
-        if (files.certificate() != null) {
+        if (files instanceof TlsFiles pem && pem.certificate() != null) {
             var _ = context();
         }
         return validity;
     }
 
     private SSLContext read() throws UnusableTls {
-        SSLContext read = believesAnybody ? files.unverifiedContext() : files.context(rules::check);
+        SSLContext read = believesAnybody && files instanceof TlsFiles pem
+                ? pem.unverifiedContext()
+                : files.context(rules::check);
         validity = files.validity();
         return read;
     }

@@ -1,8 +1,11 @@
 package io.muster.http.tls;
 
 import io.muster.common.os.Reason;
+import io.muster.common.secret.SecretTls;
+import io.muster.common.tls.ChainCheck;
 import io.muster.common.tls.SubjectNames;
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.TrustedCas;
 import io.muster.common.tls.UnusableTls;
 import java.net.InetSocketAddress;
@@ -40,17 +43,18 @@ public final class ServerTls {
 
     private static final String USER = ServerTls.class.getName() + ".user";
 
-    private final TlsFiles files;
+    private final TlsSource files;
     private final TlsRules rules;
     private final SslContextFactory.Server factory;
 
     private volatile ClientAuthentication clients;
+    private volatile ChainCheck revocation = _ -> {};
     // Guarded by this.
     private final Set<Connector> connectors = Collections.newSetFromMap(new WeakHashMap<>());
     private String stamp;
     private Optional<TlsFiles.Validity> validity;
 
-    private ServerTls(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
+    private ServerTls(TlsSource files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
         this.files = files;
         this.clients = clients;
         this.rules = rules;
@@ -79,12 +83,12 @@ public final class ServerTls {
     /// @param clientsShowCertificates whether to reject clients without a certificate signed by the
     ///     authorities of `files`
     /// @throws UnusableTls naming the file, and the certificate if there is one
-    public static ServerTls of(TlsFiles files, boolean clientsShowCertificates) throws UnusableTls {
+    public static ServerTls of(TlsSource files, boolean clientsShowCertificates) throws UnusableTls {
         return of(files, new ClientAuthentication(clientsShowCertificates, false, false), TlsRules.NONE);
     }
 
     /// Reads the files of a listener with further restrictions.
-    public static ServerTls of(TlsFiles files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
+    public static ServerTls of(TlsSource files, ClientAuthentication clients, TlsRules rules) throws UnusableTls {
         rules.load();
         return new ServerTls(files, clients, rules);
     }
@@ -101,6 +105,44 @@ public final class ServerTls {
             open = List.copyOf(connectors);
         }
         open.forEach(connector -> connector.getConnectedEndPoints().forEach(EndPoint::close));
+    }
+
+    /// Sets a check for client certificates whose result may change, see [#closeRejected].
+    public void checkRevocation(ChainCheck check) {
+        revocation = check;
+    }
+
+    /// Closes the connections whose certificate has been revoked, or whose CA has been dropped.
+    public void closeRejected() {
+        List<Connector> open;
+        synchronized (this) {
+            open = List.copyOf(connectors);
+        }
+        for (Connector connector : open) {
+            for (EndPoint socket : connector.getConnectedEndPoints()) {
+                if (socket.getConnection() instanceof SslConnection tls) {
+                    closeIfRejected(socket, tls.getSSLEngine().getSession());
+                }
+            }
+        }
+    }
+
+    private void closeIfRejected(EndPoint socket, SSLSession session) {
+        try {
+            requireCurrent((X509Certificate) session.getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException _) {
+            // The end of its handshake makes the same check.
+        } catch (CertificateException e) {
+            LOG.info("closing the connection from {}: {}", socket.getRemoteSocketAddress(), e.getMessage());
+            socket.close();
+        }
+    }
+
+    private void requireCurrent(X509Certificate verified) throws CertificateException {
+        if (!files.stillTrusts(verified)) {
+            throw new CertificateException(verified.getIssuerX500Principal() + " is no longer trusted");
+        }
+        revocation.check(List.of(verified));
     }
 
     /// Whether a handshake may wait for DNS lookups.
@@ -161,9 +203,13 @@ public final class ServerTls {
                     .toList();
             TrustedCas.requireUsable(chain.getFirst(), TrustedCas.CLIENT_AUTH);
             rules.check(chain);
+            requireCurrent(chain.getFirst());
             if (clients.checksAddress()
                     && event.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote) {
                 AddressCheck.require(chain.getFirst(), remote.getAddress());
+            }
+            if (files instanceof SecretTls) {
+                RequestCertificates.remember(session, chain.getFirst(), other -> requireCurrent(other.getFirst()));
             }
             if (clients.namesUser()) {
                 SubjectNames.commonName(chain.getFirst().getSubjectX500Principal())
@@ -200,7 +246,7 @@ public final class ServerTls {
             SSLContext context = files.context(rules::check);
             factory.reload(f -> f.setSslContext(context));
             validity = files.validity();
-            LOG.info("reloaded the TLS files certificate={}", files.certificate());
+            LOG.info("reloaded the TLS files certificate={}", files.origin());
         } catch (UnusableTls e) {
             LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
         } catch (Exception e) {

@@ -1,0 +1,102 @@
+package io.muster.keyspace.server;
+
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.LocalTls;
+import io.muster.common.secret.SecretFile;
+import io.muster.common.secret.SecretRing;
+import io.muster.http.tls.ServerTls;
+import io.muster.keyspace.server.config.SecretConfig;
+import io.muster.keyspace.server.config.ServerConfig;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Applies changes of the secret file and revocations to a server's open connections and to its local certificate.
+final class SecretUpkeep implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SecretUpkeep.class);
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+
+    private final SecretFile file;
+    private final ServerTlsSetup tls;
+    private final Supplier<Map<String, Long>> generations;
+    private final Optional<LocalCertificate> local;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("cluster-secret").daemon().factory());
+
+    // Guarded by this.
+    private SecretRing appliedRing;
+    private Map<String, Long> appliedGenerations = Map.of();
+
+    private SecretUpkeep(
+            ServerConfig config, SecretConfig secret, ServerTlsSetup tls, Supplier<Map<String, Long>> generations) {
+        this.file = secret.settings().file();
+        this.tls = tls;
+        this.generations = generations;
+        this.local = LocalCertificate.of(config, secret);
+        this.appliedRing = file.current();
+    }
+
+    /// Starts before the client port does, so that no revoked client gets in; empty without a secret.
+    ///
+    /// @param generations the current generation of each name that has been revoked; must not block
+    static Optional<SecretUpkeep> begin(
+            ServerConfig config, ServerTlsSetup tls, Supplier<Map<String, Long>> generations) {
+        return config.tls().secret().map(secret -> {
+            var upkeep = new SecretUpkeep(config, secret, tls, generations);
+            tls.clientPorts().forEach(port -> port.checkRevocation(upkeep::refuseRevoked));
+            upkeep.apply();
+            var _ = upkeep.timer.scheduleWithFixedDelay(
+                    upkeep::applyOrLog, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            return upkeep;
+        });
+    }
+
+    /// Applies all changes so far.
+    synchronized void apply() {
+        SecretRing ring = file.current();
+        Map<String, Long> current = generations.get();
+        // First, so that local programs reconnect with the new files.
+        local.ifPresent(files -> files.refresh(current.getOrDefault(LocalTls.USER, 0L)));
+        if (!ring.equals(appliedRing)) {
+            LOG.info("the cluster secret file has changed from {} to {}", appliedRing, ring);
+            Optional.ofNullable(tls.peers()).ifPresent(ServerTls::closeRejected);
+        }
+        if (!ring.equals(appliedRing) || !current.equals(appliedGenerations)) {
+            tls.clientPorts().forEach(ServerTls::closeRejected);
+        }
+        appliedRing = ring;
+        appliedGenerations = current;
+    }
+
+    @Override
+    public void close() {
+        timer.close();
+    }
+
+    // An exception would end the schedule.
+    private void applyOrLog() {
+        try {
+            apply();
+        } catch (RuntimeException e) {
+            LOG.error("cannot apply a change of the cluster secret or a revocation", e);
+        }
+    }
+
+    private void refuseRevoked(List<X509Certificate> chain) throws CertificateException {
+        if (CertifiedClient.of(chain.getFirst()).orElse(null)
+                        instanceof CertifiedClient.User(String name, long generation)
+                && generation < generations.get().getOrDefault(name, 0L)) {
+            throw new CertificateException(
+                    "the certificate of " + name + " is revoked; get a new one with etcdctl cert issue");
+        }
+    }
+}
