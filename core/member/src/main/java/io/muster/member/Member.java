@@ -26,6 +26,7 @@ import io.muster.member.health.Divergence;
 import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.ListenFailure;
 import io.muster.member.peer.MemberFigures;
+import io.muster.member.peer.PeerPort;
 import io.muster.member.peer.Vitals;
 import io.muster.member.repair.DamageWatch;
 import io.muster.member.repair.RepairNeed;
@@ -48,8 +49,10 @@ import java.util.function.Supplier;
 /// other members. Every method may be called from any thread.
 public final class Member implements MemberView, AutoCloseable {
     private final MemberParts parts;
+    private final PeerPort peerPort;
 
-    private Member(MemberParts parts) {
+    private Member(MemberParts parts, PeerPort peerPort) {
+        this.peerPort = peerPort;
         this.parts = parts;
     }
 
@@ -99,7 +102,7 @@ public final class Member implements MemberView, AutoCloseable {
         try {
             MemberParts parts = new MemberParts(settings, storage, new DamageWatch(storage, repairs), machine, meters);
             parts.start(settings.peerPort(), machine, meters);
-            return new Member(parts);
+            return new Member(parts, settings.peerPort());
         } catch (RuntimeException e) {
             MemberStorage.closeAfter(e, storage);
             throw V3Damage.behind(e).map(RuntimeException.class::cast).orElse(e);
@@ -277,6 +280,11 @@ public final class Member implements MemberView, AutoCloseable {
     @Override
     public CallingPeer caller(long other) {
         return parts.links.caller(other);
+    }
+
+    @Override
+    public Optional<String> objectionTo(List<String> peerUrls) {
+        return peerPort.objectionTo(peerUrls);
     }
 
     @Override

@@ -80,6 +80,11 @@ public interface MemberStatus {
         return CallingPeer.UNKNOWN;
     }
 
+    /// Why this member would refuse to connect to these peer URLs.
+    default Optional<String> objectionTo(List<String> peerUrls) {
+        return Optional.empty();
+    }
+
     /// Whether another member only waits for its repair. It then counts as disconnected, but reports its figures.
     default boolean awaitsRepair(long member) {
         return false;

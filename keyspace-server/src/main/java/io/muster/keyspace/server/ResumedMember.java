@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.etcd.SecretFlags;
 import io.muster.host.process.StartFailure;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
@@ -61,7 +62,9 @@ final class ResumedMember {
     /// Fails as [#of] does.
     static void check(ServerConfig config, MemberIdentity identity) throws StartFailure {
         if (!config.forceNewCluster()) {
-            new ResumedMember(config, identity).refuseConfigurationOfAnother();
+            var member = new ResumedMember(config, identity);
+            member.refuseConfigurationOfAnother();
+            member.refusePlainPeers();
         }
     }
 
@@ -82,6 +85,23 @@ final class ResumedMember {
                         + Long.toHexString(identity.memberId()) + ", but "
                         + String.join(",", config.peerUrls()) + " is the address of member " + other.hexId()
                         + "; choose that member's --data-dir, or run etcdctl readdress if the addresses have changed");
+            }
+        }
+    }
+
+    // The member would start, but stay cut off.
+    private void refusePlainPeers() throws StartFailure {
+        if (identity.members().size() == 1 || config.tls().toPeers().allowsPlain()) {
+            return;
+        }
+        for (MemberInfo member : identity.members()) {
+            if (!member.peerUrls().isEmpty()
+                    && member.peerUrls().stream()
+                            .allMatch(url -> SecretFlags.plainUrl(url).isPresent())) {
+                throw new StartFailure(
+                        "the cluster lists member " + member.hexId() + " at " + String.join(",", member.peerUrls())
+                                + ", but a cluster secret needs TLS;"
+                                + " set --cluster-secret-transition until etcdctl member update has given every member an https URL");
             }
         }
     }

@@ -21,6 +21,7 @@ import io.muster.member.cluster.JoinRules;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.Vitals;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// The cluster's side of `--join`. Its methods block.
@@ -50,6 +51,11 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
     }
 
     private Planned prepare(Applicant applicant, Function<JoinRules, JoinOffer> offer) throws Denial {
+        Optional<String> objection = member.objectionTo(applicant.candidate().peerUrls());
+        if (objection.isPresent()) {
+            throw new Denial(400, objection.get());
+        }
+
         Candidate candidate = applicant.candidate();
         if (!new QuorumProbe(member).agrees().join()) {
             throw new Denial(

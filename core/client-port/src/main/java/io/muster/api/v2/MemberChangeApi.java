@@ -19,6 +19,7 @@ import io.muster.member.MemberView;
 import io.muster.member.cluster.MemberIds;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /// The API that adds, moves and removes members. The form of a request is checked here, in etcd's order. The
@@ -133,7 +134,12 @@ final class MemberChangeApi {
             throw new Refusal(415, "Bad Content-Type " + type + ", accept " + Routes.JSON);
         }
         try {
-            return PeerUrlCheck.check(PeerUrlsBody.read(context.bodyAsBytes()), dialect.get());
+            List<String> urls = PeerUrlCheck.check(PeerUrlsBody.read(context.bodyAsBytes()), dialect.get());
+            Optional<String> objection = member.objectionTo(urls);
+            if (objection.isPresent()) {
+                throw new Refusal(400, objection.get());
+            }
+            return urls;
         } catch (IllegalArgumentException e) {
             throw new Refusal(400, String.valueOf(e.getMessage()));
         }

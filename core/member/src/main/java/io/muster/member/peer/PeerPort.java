@@ -1,5 +1,6 @@
 package io.muster.member.peer;
 
+import io.muster.common.etcd.SecretFlags;
 import io.muster.host.process.ProductVersion;
 import io.muster.http.server.ClientLimits;
 import io.muster.http.tls.ClientTls;
@@ -8,6 +9,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,13 @@ public record PeerPort(
             @Nullable Function<ClusterView, PeerApi> api,
             Duration clientTimeout) {
         this(listen, calling, api, clientTimeout, () -> Mode.UNSET);
+    }
+
+    /// Why the member would refuse to connect to these peer URLs.
+    public Optional<String> objectionTo(List<String> peerUrls) {
+        return SecretFlags.plainUrl(String.join(",", peerUrls))
+                .filter(_ -> calling != null && !calling.allowsPlain())
+                .map(url -> "the peer URL " + url + " has no TLS, which the cluster secret needs; use https");
     }
 
     /// A port for members only.

@@ -55,7 +55,7 @@ record ConfigKeys(FlagTable table) {
             "feature-gates");
 
     private static final Pattern VITAL = Pattern.compile(
-            "transport|secur|tls|cert|cipher|crl|auth|allowed|whitelist|(ca|key).?file|enable.?v2|(data|wal).?dir");
+            "transport|secur|cluster.?secret|tls|cert|cipher|crl|auth|allowed|whitelist|(ca|key).?file|enable.?v2|(data|wal).?dir");
 
     static boolean isSection(String key) {
         return SECTIONS.containsKey(key);

@@ -26,6 +26,7 @@ import io.muster.member.cluster.MemberIds;
 import io.muster.mvcc.api.Result;
 import io.muster.mvcc.api.V3Error;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// `etcdserverpb.Cluster`. As in etcd, its headers have no revision.
@@ -158,7 +159,11 @@ public final class V3ClusterService implements V3Service {
                 .toList();
     }
 
-    private static Result<List<String>> checked(List<String> peerUrls) {
+    private Result<List<String>> checked(List<String> peerUrls) {
+        Optional<String> objection = context.member().objectionTo(peerUrls);
+        if (objection.isPresent()) {
+            return new V3Error(V3Error.Code.INVALID_ARGUMENT, objection.get()).result();
+        }
         try {
             return Result.of(PeerUrlCheck.check(peerUrls, Dialect.V3_4));
         } catch (IllegalArgumentException _) {
