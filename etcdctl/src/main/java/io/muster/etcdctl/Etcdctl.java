@@ -117,6 +117,9 @@ public final class Etcdctl {
         try {
             line = Arguments.leading(GlobalOptions.FLAGS, args);
         } catch (BadFlag e) {
+            if (SecretVerbs.GROUPS.contains(v3Program().firstWord(args))) {
+                return SecretVerbs.run(List.of(), args, env, terminal);
+            }
             return isV3(e) ? v3() : incorrectUsage(e, Help.program(), "-timeout");
         }
         if (line.isSet(GlobalOptions.VERSION)) {
@@ -128,6 +131,7 @@ public final class Etcdctl {
         }
         return switch (words.getFirst()) {
             case "help", "h" -> help(words.subList(1, words.size()));
+            case "cert", "secret" -> SecretVerbs.run(args.subList(0, args.size() - words.size()), words, env, terminal);
             default -> verb(line, words, VerbTable.ALL, "");
         };
     }
@@ -325,7 +329,8 @@ public final class Etcdctl {
             }
             Verb verb = Verb.named(word, verbs);
             if (verb == null) {
-                return mayBeV3() && v3Program().knows(words) ? v3Help(words) : unknown(word, ExitCode.OK);
+                boolean inV3 = mayBeV3() || SecretVerbs.GROUPS.contains(word);
+                return inV3 && v3Program().knows(words) ? v3Help(words) : unknown(word, ExitCode.OK);
             }
             path = path.isEmpty() ? word : path + " " + word;
             text = Help.verb(path, verb);

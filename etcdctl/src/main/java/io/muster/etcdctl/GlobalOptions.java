@@ -7,8 +7,10 @@ import io.muster.client.ExitCode;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
+import io.muster.etcdctl.v3.SecretOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -76,6 +78,7 @@ record GlobalOptions(
             CERT_FILE,
             KEY_FILE,
             CA_FILE,
+            SecretOption.FLAG,
             USERNAME,
             TIMEOUT,
             TOTAL_TIMEOUT,
@@ -88,7 +91,7 @@ record GlobalOptions(
             .toList();
 
     /// The options and variables that mean the same in v3.
-    static final List<Flag> ALSO_IN_V3 = List.of(DEBUG, DISCOVERY_SRV, ENDPOINTS);
+    static final List<Flag> ALSO_IN_V3 = List.of(DEBUG, DISCOVERY_SRV, ENDPOINTS, SecretOption.FLAG);
 
     private static final List<Flag> WITH_V2_VARIABLE = List.of(ENDPOINT, PEERS, CERT_FILE, KEY_FILE, CA_FILE, USERNAME);
 
@@ -104,22 +107,26 @@ record GlobalOptions(
     static GlobalOptions read(Arguments line, Map<String, String> env, Terminal terminal) throws CommandFailure {
         try {
             String domain = optionOrVariable(line, DISCOVERY_SRV, env);
-            String urls = urls(line, env);
+            TlsOptions tls = new TlsOptions(
+                    optionOrVariable(line, CERT_FILE, env),
+                    optionOrVariable(line, KEY_FILE, env),
+                    optionOrVariable(line, CA_FILE, env),
+                    true,
+                    SecretOption.read(line, optionOrVariable(line, SecretOption.FLAG, env)));
+            String given = urls(line, env);
+            String urls = !given.isEmpty() ? given : tls.allowsPlain() ? USUAL_URLS : "https://127.0.0.1:2379";
             return new GlobalOptions(
-                    domain.isEmpty() ? endpoints(urls) : SrvEndpoints.of(domain),
+                    domain.isEmpty() ? endpoints(urls, tls) : SrvEndpoints.of(domain),
                     urls,
                     domain,
-                    Endpoint.urlWarning(urls),
+                    tls.allowsPlain() ? Endpoint.urlWarning(urls) : Optional.empty(),
                     !line.isSet(NO_SYNC),
                     line.isSet(DEBUG),
                     line.text(OUTPUT),
                     line.duration(line.duration(TIMEOUT).isZero() ? TOTAL_TIMEOUT : TIMEOUT),
                     line.duration(TOTAL_TIMEOUT),
                     credentials(optionOrVariable(line, USERNAME, env), terminal),
-                    new TlsOptions(
-                            optionOrVariable(line, CERT_FILE, env),
-                            optionOrVariable(line, KEY_FILE, env),
-                            optionOrVariable(line, CA_FILE, env)));
+                    tls);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, String.valueOf(e.getMessage()));
         }
@@ -132,13 +139,51 @@ record GlobalOptions(
                 return given;
             }
         }
-        return USUAL_URLS;
+        return "";
     }
 
-    private static List<Endpoint> endpoints(String urls) {
+    /// The variables that give a v3 command the meaning of these v2 options and variables.
+    static Map<String, String> asV3Variables(Arguments line, Map<String, String> env) {
+        Map<String, String> variables = new HashMap<>(env);
+        variables.put("ETCDCTL_ENDPOINTS", urls(line, env));
+        Map.of(
+                        "CERT",
+                        CERT_FILE,
+                        "KEY",
+                        KEY_FILE,
+                        "CACERT",
+                        CA_FILE,
+                        "USER",
+                        USERNAME,
+                        "DISCOVERY_SRV",
+                        DISCOVERY_SRV,
+                        "DEBUG",
+                        DEBUG,
+                        "WRITE_OUT",
+                        OUTPUT,
+                        "DIAL_TIMEOUT",
+                        TIMEOUT,
+                        "COMMAND_TIMEOUT",
+                        TOTAL_TIMEOUT)
+                .forEach((name, flag) -> {
+                    if (line.isGiven(flag)) {
+                        variables.put("ETCDCTL_" + name, line.text(flag));
+                    } else if (WITH_V2_VARIABLE.contains(flag)) {
+                        variables.putIfAbsent("ETCDCTL_" + name, optionOrVariable(line, flag, env));
+                    }
+                });
+        return variables;
+    }
+
+    private static List<Endpoint> endpoints(String urls, TlsOptions tls) {
         List<Endpoint> endpoints = new ArrayList<>();
         for (String url : urls.split(",", -1)) {
-            endpoints.add(Endpoint.parseAnyForm(url));
+            boolean bare = !url.contains("://") && !Endpoint.isSocket(url);
+            Endpoint endpoint = Endpoint.parseAnyForm(bare && !tls.allowsPlain() ? "https://" + url : url);
+            if (!tls.objection(endpoint).isEmpty()) {
+                throw new IllegalArgumentException(tls.objection(endpoint));
+            }
+            endpoints.add(endpoint);
         }
         return endpoints;
     }

@@ -11,11 +11,13 @@ final class Help {
         return "etcdctl is a command-line client for the etcd v2 API.\n\n"
                 + "Usage:\n   etcdctl [options] command [command options] [arguments]\n\n"
                 + "Commands:\n" + verbs(VerbTable.ALL)
+                + "   secret            create and rotate a cluster secret\n"
+                + "   cert              issue, renew and revoke client certificates of a cluster secret\n"
                 + "   help              show this help, or the help for a command\n\n"
                 + "Options:\n" + Flag.table(GlobalOptions.FLAGS)
                 + "\nEnvironment: ETCDCTL_ENDPOINTS, ETCDCTL_ENDPOINT, ETCDCTL_PEERS, ETCDCTL_DISCOVERY_SRV,\n"
-                + "ETCDCTL_CERT_FILE, ETCDCTL_KEY_FILE, ETCDCTL_CA_FILE, ETCDCTL_USERNAME."
-                + " Options take precedence.\n"
+                + "ETCDCTL_CERT_FILE, ETCDCTL_KEY_FILE, ETCDCTL_CA_FILE, ETCDCTL_CLUSTER_SECRET_FILE, ETCDCTL_USERNAME.\n"
+                + "Options take precedence.\n"
                 + "Exit codes: 0 success, 1 bad arguments, 2 no connection, 4 rejected by the server, 5 unhealthy.\n"
                 + "The commands of the v3 API, such as put and txn, also work. To list them, run: ETCDCTL_API=3 etcdctl help\n";
     }

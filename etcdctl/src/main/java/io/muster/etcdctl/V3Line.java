@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import io.muster.client.CommandFailure;
 import io.muster.client.Credentials;
 import io.muster.client.ExitCode;
+import io.muster.common.secret.SecretFile;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.LockCommands;
 import io.muster.etcdctl.v3.V3Program;
@@ -88,6 +89,10 @@ record V3Line(
         variables.putIfAbsent("ETCDCTL_CACERT", options.tls().authorities());
         variables.putIfAbsent("ETCDCTL_CERT", options.tls().certificate());
         variables.putIfAbsent("ETCDCTL_KEY", options.tls().key());
+        SecretFile secret = options.tls().secret();
+        if (secret != null) {
+            variables.put("ETCDCTL_CLUSTER_SECRET_FILE", secret.path().toString());
+        }
         Credentials user = options.credentials();
         if (user != null) {
             variables.putIfAbsent("ETCDCTL_USER", user.user() + ":" + user.password());

@@ -26,6 +26,7 @@ final class V3Verbs {
         List<V3Command> commands = new ArrayList<>(StandardCommands.all());
         commands.add(SnapshotVerbs.group(terminal));
         commands.add(MigrateVerb.command());
+        commands.add(SecretVerbs.group());
         commands.add(doctor(terminal));
         commands.add(offline(RecoveryVerbs.RECOVER, run -> {
             run.expect(0, 0, "recover takes no arguments");

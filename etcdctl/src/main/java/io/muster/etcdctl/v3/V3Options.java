@@ -9,6 +9,8 @@ import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
 import io.muster.grpc.client.EtcdAccess;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +71,7 @@ public final class V3Options {
             CERT,
             KEY,
             CA_CERT,
+            SecretOption.FLAG,
             INSECURE,
             SKIP_VERIFY,
             DIAL_TIMEOUT,
@@ -109,7 +112,16 @@ public final class V3Options {
                 throw Invocation.usage("--" + size.name() + " " + line.text(size) + " is negative; use 0 for no limit");
             }
         }
-        this.tls = new TlsOptions(line.text(CERT), line.text(KEY), line.text(CA_CERT), !line.isSet(SKIP_VERIFY));
+        try {
+            this.tls = new TlsOptions(
+                    line.text(CERT),
+                    line.text(KEY),
+                    line.text(CA_CERT),
+                    !line.isSet(SKIP_VERIFY),
+                    SecretOption.read(line, line.text(SecretOption.FLAG)));
+        } catch (IllegalArgumentException e) {
+            throw Invocation.usage(String.valueOf(e.getMessage()));
+        }
         this.credentials = readCredentials();
         String domain = line.text(DISCOVERY_SRV);
         if (domain.isEmpty()) {
@@ -166,12 +178,39 @@ public final class V3Options {
     }
 
     Endpoint endpoint(String url) throws CommandFailure {
-        boolean secure = !line.text(CERT).isEmpty() || !line.text(CA_CERT).isEmpty() || !line.isSet(INSECURE);
+        boolean secure = !line.text(CERT).isEmpty()
+                || !line.text(CA_CERT).isEmpty()
+                || !line.isSet(INSECURE)
+                || !tls.allowsPlain();
         try {
-            return Endpoint.parseAnyForm(
+            Endpoint endpoint = Endpoint.parseAnyForm(
                     url.contains("://") || Endpoint.isSocket(url) ? url : (secure ? "https://" : "http://") + url);
+            if (!tls.objection(endpoint).isEmpty()) {
+                throw Invocation.usage(tls.objection(endpoint));
+            }
+            return endpoint;
         } catch (IllegalArgumentException e) {
             throw Invocation.usage(String.valueOf(e.getMessage()).replace("--username", "--user"));
+        }
+    }
+
+    /// The options of a command that needs the cluster secret. Without the option, the machine's secret is used.
+    static V3Options withSecret(Arguments line, Host host) throws CommandFailure {
+        if (line.isGiven(SecretOption.FLAG)) {
+            return new V3Options(line, host);
+        }
+        if (!Files.isReadable(Path.of(SecretOption.MACHINE_FILE))) {
+            throw Invocation.usage(
+                    "this command needs the cluster secret; give --cluster-secret-file, or run it as root on a machine that has "
+                            + SecretOption.MACHINE_FILE);
+        }
+        try {
+            return new V3Options(
+                    line.after(
+                            Arguments.everywhere(FLAGS, List.of("--cluster-secret-file=" + SecretOption.MACHINE_FILE))),
+                    host);
+        } catch (Arguments.BadFlag e) {
+            throw Invocation.usage(V3Program.describe(e));
         }
     }
 

@@ -19,13 +19,15 @@ public final class V3Program {
     private static final Flag HELP = Flag.toggle("help", "show help").withLetter("h");
 
     // Misplacing one of these in a v2 line must not run it on v3's keys or users.
-    private static final Set<String> ALSO_IN_V2 = Set.of("debug", "ttl", "endpoints", "discovery-srv", "help");
+    private static final Set<String> ALSO_IN_V2 =
+            Set.of("cluster-secret-file", "debug", "ttl", "endpoints", "discovery-srv", "help");
 
     // In v2, the later options of these commands may be those of the user's program.
     private static final Set<String> RUN_PROGRAMS_IN_V2 = Set.of("lock", "elect");
 
     // These must not make an abbreviation of etcdctl 3 ambiguous.
-    private static final Set<String> EXTENSIONS = Set.of("doctor", "migrate", "readdress", "recover", "revert");
+    private static final Set<String> EXTENSIONS =
+            Set.of("cert", "secret", "doctor", "migrate", "readdress", "recover", "revert");
 
     private final String name;
     private final V3Command.Group root;
@@ -56,6 +58,11 @@ public final class V3Program {
     /// Whether these words name a command or group.
     public boolean knows(List<String> words) {
         return find(words).isKnown();
+    }
+
+    /// The first word of the command that the line names; empty for none.
+    public String firstWord(List<String> args) {
+        return find(args).path().split(" ", -1)[0];
     }
 
     /// Whether a line in which v2 rejects an option names a command, with an option that only v3 has.

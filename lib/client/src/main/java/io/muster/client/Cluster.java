@@ -191,6 +191,10 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     }
 
     private Connection dial(Endpoint endpoint, Deadline deadline) throws MemberUnreachable, CommandFailure {
+        // Also for URLs from a member list or a redirect.
+        if (!tls.objection(endpoint).isEmpty()) {
+            throw new MemberUnreachable(tls.objection(endpoint));
+        }
         if (endpoint.secure() && secureSockets == null) {
             // Reading files must not use up the member's time.
             secureSockets = tls.context().getSocketFactory();
