@@ -3,17 +3,22 @@ package io.muster.keyspace.server;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.muster.common.os.ServiceCondition;
+import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.server.ClientSockets;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
+import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.ClusterEndpoints;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.server.proxy.MemberPoller;
 import io.muster.keyspace.server.proxy.ProxyPort;
+import io.muster.keyspace.server.proxy.RotationFollower;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
@@ -32,9 +37,16 @@ public final class ProxyServer implements RunningServer {
     private final ProxyPort port;
     private final ProxyCondition condition;
     private final Optional<SecretUpkeep> secret;
+    private final Optional<MemberPoller> poller;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    private ProxyServer(ServerConfig config, ProxyPort port, ProxyCondition condition, Optional<SecretUpkeep> secret) {
+    private ProxyServer(
+            ServerConfig config,
+            ProxyPort port,
+            ProxyCondition condition,
+            Optional<SecretUpkeep> secret,
+            Optional<MemberPoller> poller) {
+        this.poller = poller;
         this.secret = secret;
         this.condition = condition;
         this.config = config;
@@ -85,7 +97,25 @@ public final class ProxyServer implements RunningServer {
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
         warning(config).ifPresent(LOG::warn);
-        return new ProxyServer(config, port, new ProxyCondition(config, file, tls.toPeers()), secret);
+        return new ProxyServer(
+                config,
+                port,
+                new ProxyCondition(config, file, tls.toPeers()),
+                secret,
+                config.tls().secret().map(given -> poll(config, given, endpoints)));
+    }
+
+    private static MemberPoller poll(ServerConfig config, SecretConfig secret, ClusterEndpoints endpoints) {
+        try {
+            return new MemberPoller(
+                    endpoints,
+                    ClientTls.of(secret.holder(), config.tls().clients().rules(), null),
+                    List.of(new RotationFollower(
+                            config.name(), secret.settings().file())));
+        } catch (UnusableTls e) {
+            // The ports have already loaded the same file.
+            throw new IllegalStateException(e.line(), e);
+        }
     }
 
     /// The warning about a listener that only a member opens.
@@ -113,6 +143,7 @@ public final class ProxyServer implements RunningServer {
     @Override
     public synchronized void close() {
         if (closed.getCount() > 0) {
+            poller.ifPresent(MemberPoller::close);
             port.close();
             secret.ifPresent(SecretUpkeep::close);
             closed.countDown();

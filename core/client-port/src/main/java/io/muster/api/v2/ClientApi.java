@@ -197,6 +197,7 @@ public final class ClientApi implements AutoCloseable {
                                 : Audience.ADMIN)
                 .addTo(membership);
         new LeaveApi(member).addTo(membership);
+        secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
         new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);

@@ -94,6 +94,10 @@ public final class ClusterEndpoints implements AutoCloseable {
         thread.start();
     }
 
+    List<String> all() {
+        return clientUrls;
+    }
+
     /// The endpoints without a recent failure, in the order in which to try them.
     List<String> available() {
         long now = System.nanoTime();

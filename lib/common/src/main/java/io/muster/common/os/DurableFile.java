@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /// Replaces small files so that readers, and a start after a power loss, see either the old or the new content.
@@ -22,12 +24,37 @@ public final class DurableFile {
     ///
     /// @param permissions such as `rw-r-----`
     public static void write(Path file, String text, String permissions) throws IOException {
+        replace(file, text, draft -> draft.setPermissions(PosixFilePermissions.fromString(permissions)));
+    }
+
+    /// Writes a file with the owner, group and mode of an existing one.
+    public static void writeLike(Path file, String text, Path model) throws IOException {
+        PosixFileAttributes wanted = Files.readAttributes(model, PosixFileAttributes.class);
+        replace(file, text, draft -> {
+            // After `chown etcd FILE`, the owner is not in the group, which matters only if that has access.
+            try {
+                draft.setGroup(wanted.group());
+            } catch (IOException e) {
+                if (wanted.permissions().contains(PosixFilePermission.GROUP_READ)) {
+                    throw e;
+                }
+            }
+            draft.setPermissions(wanted.permissions());
+            draft.setOwner(wanted.owner());
+        });
+    }
+
+    private interface Attributes {
+        void setOn(PosixFileAttributeView draft) throws IOException;
+    }
+
+    private static void replace(Path file, String text, Attributes attributes) throws IOException {
         Path draft = Files.createTempFile(directory(file), ".draft", "");
         try {
             try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
                 Channels.newOutputStream(channel).write(text.getBytes(StandardCharsets.UTF_8));
-                Files.getFileAttributeView(draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                        .setPermissions(PosixFilePermissions.fromString(permissions));
+                attributes.setOn(
+                        Files.getFileAttributeView(draft, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS));
                 channel.force(true);
             }
             Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);

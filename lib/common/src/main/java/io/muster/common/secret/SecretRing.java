@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -76,6 +77,12 @@ public final class SecretRing {
     /// Public names for the secrets: the fingerprints of their client CAs.
     public List<String> fingerprints() {
         return cas(DerivedCa.Port.CLIENT).stream().map(DerivedCa::fingerprint).toList();
+    }
+
+    /// The secret with this fingerprint.
+    public Optional<ClusterSecret> find(String fingerprint) {
+        int line = fingerprints().indexOf(fingerprint);
+        return line < 0 ? Optional.empty() : Optional.of(secrets.get(line));
     }
 
     /// A new key with a client certificate from the first secret.
