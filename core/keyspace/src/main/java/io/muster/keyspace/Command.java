@@ -10,6 +10,7 @@ import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
+import io.muster.keyspace.membership.Revocations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -40,6 +41,7 @@ public sealed interface Command
                 Command.Admit,
                 Command.Leave,
                 Command.SetTokenCredential,
+                Command.RevokeCertificates,
                 Command.V3 {
     /// The cluster version that a member must support to apply this command.
     default int clusterVersion() {
@@ -235,6 +237,14 @@ public sealed interface Command
         @Override
         public int clusterVersion() {
             return MemberPlan.CLUSTER_VERSION;
+        }
+    }
+
+    /// Revokes all client certificates with this name. This command takes no index and creates no event.
+    record RevokeCertificates(String name) implements Command {
+        @Override
+        public int clusterVersion() {
+            return Revocations.CLUSTER_VERSION;
         }
     }
 

@@ -62,6 +62,10 @@ final class ClientKeyspace implements Keyspace {
         return keyspace.index();
     }
 
+    boolean hasCaughtUp() {
+        return caughtUp;
+    }
+
     /// Whether the state may have keys but not yet the later entries that protect them.
     boolean isPartial() {
         return !caughtUp && lacksLog.getAsBoolean();

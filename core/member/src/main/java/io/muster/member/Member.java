@@ -220,6 +220,16 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public CompletableFuture<CommandOutcome> revokeCertificates(String name) {
+        return parts.keyspace.propose(new Command.RevokeCertificates(name));
+    }
+
+    /// Whether a linearizable request to [#keyspace] has succeeded since the start.
+    public boolean hasCaughtUp() {
+        return parts.clients.hasCaughtUp();
+    }
+
+    @Override
     public boolean isPartial() {
         return parts.clients.isPartial();
     }

@@ -37,6 +37,9 @@ public interface MemberAdministration extends MemberStatus {
     /// Changes users, roles or whether access control is on.
     CompletableFuture<CommandOutcome> change(AccessChange change);
 
+    /// Revokes the client certificates with this name. Completes once this member has applied that.
+    CompletableFuture<CommandOutcome> revokeCertificates(String name);
+
     /// Runs a request, which must not block, once this member has been up to date since its start.
     CompletableFuture<CommandOutcome> onceCaughtUp(Supplier<CompletableFuture<CommandOutcome>> request);
 }

@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ final class LocalCertificate {
     private SecretTls source;
     private String written = "";
     private String failure = "";
+    private volatile @Nullable X509Certificate current;
 
     LocalCertificate(SecretSettings secret, Path directory, String endpoint) {
         this.secret = secret;
@@ -61,6 +64,7 @@ final class LocalCertificate {
         }
         try {
             TlsIdentity identity = source.identity();
+            current = identity.certificate();
             if (!written.equals(stamp(identity))) {
                 Files.createDirectories(
                         local.directory(),
@@ -81,6 +85,11 @@ final class LocalCertificate {
             }
             failure = e.getClass().getName();
         }
+    }
+
+    /// Whether this is the certificate that was last issued for the files. May be called from any thread.
+    boolean isCurrent(X509Certificate certificate) {
+        return certificate.equals(current);
     }
 
     private String stamp(TlsIdentity identity) {

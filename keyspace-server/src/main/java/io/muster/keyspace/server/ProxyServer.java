@@ -84,7 +84,7 @@ public final class ProxyServer implements RunningServer {
                 config.proxy(),
                 tls.toPeers(),
                 rules::follow);
-        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, Map::of);
+        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, Map::of, () -> true);
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),

@@ -4,6 +4,7 @@ import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.LocalTls;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretRing;
+import io.muster.http.tls.RevocationsUnknown;
 import io.muster.http.tls.ServerTls;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +30,7 @@ final class SecretUpkeep implements AutoCloseable {
     private final SecretFile file;
     private final ServerTlsSetup tls;
     private final Supplier<Map<String, Long>> generations;
+    private final BooleanSupplier caughtUp;
     private final Optional<LocalCertificate> local;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("cluster-secret").daemon().factory());
@@ -37,10 +40,15 @@ final class SecretUpkeep implements AutoCloseable {
     private Map<String, Long> appliedGenerations = Map.of();
 
     private SecretUpkeep(
-            ServerConfig config, SecretConfig secret, ServerTlsSetup tls, Supplier<Map<String, Long>> generations) {
+            ServerConfig config,
+            SecretConfig secret,
+            ServerTlsSetup tls,
+            Supplier<Map<String, Long>> generations,
+            BooleanSupplier caughtUp) {
         this.file = secret.settings().file();
         this.tls = tls;
         this.generations = generations;
+        this.caughtUp = caughtUp;
         this.local = LocalCertificate.of(config, secret);
         this.appliedRing = file.current();
     }
@@ -48,10 +56,14 @@ final class SecretUpkeep implements AutoCloseable {
     /// Starts before the client port does, so that no revoked client gets in; empty without a secret.
     ///
     /// @param generations the current generation of each name that has been revoked; must not block
+    /// @param caughtUp whether `generations` has all revocations from before this start; must not block
     static Optional<SecretUpkeep> begin(
-            ServerConfig config, ServerTlsSetup tls, Supplier<Map<String, Long>> generations) {
+            ServerConfig config,
+            ServerTlsSetup tls,
+            Supplier<Map<String, Long>> generations,
+            BooleanSupplier caughtUp) {
         return config.tls().secret().map(secret -> {
-            var upkeep = new SecretUpkeep(config, secret, tls, generations);
+            var upkeep = new SecretUpkeep(config, secret, tls, generations, caughtUp);
             tls.clientPorts().forEach(port -> port.checkRevocation(upkeep::refuseRevoked));
             upkeep.apply();
             var _ = upkeep.timer.scheduleWithFixedDelay(
@@ -92,9 +104,16 @@ final class SecretUpkeep implements AutoCloseable {
     }
 
     private void refuseRevoked(List<X509Certificate> chain) throws CertificateException {
-        if (CertifiedClient.of(chain.getFirst()).orElse(null)
-                        instanceof CertifiedClient.User(String name, long generation)
-                && generation < generations.get().getOrDefault(name, 0L)) {
+        X509Certificate shown = chain.getFirst();
+        if (!(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.User(String name, long generation))) {
+            return;
+        }
+        // The local certificate is newer than any revocation from before this start, so it works without a quorum.
+        if (!caughtUp.getAsBoolean()
+                && local.filter(files -> files.isCurrent(shown)).isEmpty()) {
+            throw new RevocationsUnknown(name);
+        }
+        if (generation < generations.get().getOrDefault(name, 0L)) {
             throw new CertificateException(
                     "the certificate of " + name + " is revoked; get a new one with etcdctl cert issue");
         }

@@ -30,7 +30,6 @@ import io.muster.storage.TakenOverDir;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -104,7 +103,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                 new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
         member.report(new VitalsSource(config, member, tls, policy));
         new CertificateMeters(tls::expiries).bindTo(meters);
-        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, Map::of);
+        Optional<SecretUpkeep> secret = SecretUpkeep.begin(
+                config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp);
+        // Lets the member catch up before its first client arrives. If this fails, ReadyLog tries again.
+        if (secret.isPresent()) {
+            var _ = member.keyspace().barrier();
+        }
         ClientApi api;
         try {
             api = ClientApi.start(
@@ -113,6 +117,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                     origin,
                     config.clients(),
                     config.tls().secret().map(SecretConfig::settings),
+                    () -> secret.ifPresent(SecretUpkeep::apply),
                     launch.mode(),
                     new V3Port.Source(config.v3(), v3::dispatcher, () -> expectsV3(member, launch.mode()), v3.memory()),
                     () -> config.v3().enabled() && policy.refusal().get().isEmpty(),

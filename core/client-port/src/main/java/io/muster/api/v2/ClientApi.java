@@ -56,6 +56,7 @@ public final class ClientApi implements AutoCloseable {
     private final MonitoringApi monitoring;
     private final ClientSettings settings;
     private final Optional<SecretSettings> secret;
+    private final Runnable closeRevoked;
     private final Supplier<Dialect> syntax;
     private final V2Switch v2;
     private final Supplier<Emulation> emulation;
@@ -71,6 +72,7 @@ public final class ClientApi implements AutoCloseable {
             String origin,
             ClientSettings settings,
             Optional<SecretSettings> secret,
+            Runnable closeRevoked,
             Supplier<Emulation> emulation,
             V3Port.Source v3,
             BooleanSupplier servesV3,
@@ -98,6 +100,7 @@ public final class ClientApi implements AutoCloseable {
         this.monitoring = new MonitoringApi(member, authenticator, clock, meters);
         this.settings = settings;
         this.secret = secret;
+        this.closeRevoked = closeRevoked;
         this.servesV3 = servesV3;
         this.javalin = Javalin.create(config -> configure(config, sockets, settings));
     }
@@ -106,6 +109,7 @@ public final class ClientApi implements AutoCloseable {
     ///
     /// @param sockets already bound; closed together with this port
     /// @param origin the description of the etcd that the data comes from, for snapshots; may be empty
+    /// @param closeRevoked closes the connections of clients whose certificates are revoked
     /// @param emulation may change while the port serves
     /// @param meters the registry that `/metrics` shows; this port adds its own meters
     public static ClientApi start(
@@ -114,12 +118,25 @@ public final class ClientApi implements AutoCloseable {
             String origin,
             ClientSettings settings,
             Optional<SecretSettings> secret,
+            Runnable closeRevoked,
             Supplier<Emulation> emulation,
             V3Port.Source v3,
             BooleanSupplier servesV3,
             InstantSource clock,
             PrometheusMeterRegistry meters) {
-        return start(sockets, member, origin, settings, secret, emulation, v3, servesV3, clock, meters, Passwords.COST);
+        return start(
+                sockets,
+                member,
+                origin,
+                settings,
+                secret,
+                closeRevoked,
+                emulation,
+                v3,
+                servesV3,
+                clock,
+                meters,
+                Passwords.COST);
     }
 
     /// @param passwordCost the bcrypt cost, which tests lower
@@ -129,6 +146,7 @@ public final class ClientApi implements AutoCloseable {
             String origin,
             ClientSettings settings,
             Optional<SecretSettings> secret,
+            Runnable closeRevoked,
             Supplier<Emulation> emulation,
             V3Port.Source v3,
             BooleanSupplier servesV3,
@@ -136,7 +154,18 @@ public final class ClientApi implements AutoCloseable {
             PrometheusMeterRegistry meters,
             int passwordCost) {
         ClientApi api = new ClientApi(
-                sockets, member, origin, settings, secret, emulation, v3, servesV3, clock, meters, passwordCost);
+                sockets,
+                member,
+                origin,
+                settings,
+                secret,
+                closeRevoked,
+                emulation,
+                v3,
+                servesV3,
+                clock,
+                meters,
+                passwordCost);
         api.javalin.start();
         api.lookAtLeader();
         return api;
@@ -198,6 +227,7 @@ public final class ClientApi implements AutoCloseable {
                 .addTo(membership);
         new LeaveApi(member).addTo(membership);
         secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
+        secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
         new DoctorApi(member).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);

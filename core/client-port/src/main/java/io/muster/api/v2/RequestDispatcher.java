@@ -8,6 +8,7 @@ import io.muster.http.server.Redirect;
 import io.muster.http.server.RequestPath;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.RequestCertificates;
+import io.muster.http.tls.RevocationsUnknown;
 import java.security.cert.CertificateException;
 import java.util.function.BooleanSupplier;
 import org.eclipse.jetty.http.HttpHeader;
@@ -34,7 +35,9 @@ final class RequestDispatcher extends EntryHandler {
             RequestCertificates.admitForwarded(request);
         } catch (CertificateException e) {
             response.getHeaders().put(HttpHeader.CONNECTION, "close");
-            PlainText.send(403, e.getMessage() + "\n", response, callback);
+            // Clients retry a 503.
+            int status = e instanceof RevocationsUnknown ? 503 : 403;
+            PlainText.send(status, e.getMessage() + "\n", response, callback);
             return null;
         }
         cors.allow(request, response);

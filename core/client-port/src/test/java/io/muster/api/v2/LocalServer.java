@@ -86,6 +86,7 @@ public final class LocalServer implements AutoCloseable, MemberView {
                 "",
                 settings,
                 Optional.empty(),
+                () -> {},
                 () -> new Emulation(
                         settings.dialect(),
                         settings.dialect(),
@@ -245,6 +246,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     @Override
     public CompletableFuture<CommandOutcome> leave(long id) {
         return change(new MemberChange.Remove(id));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> revokeCertificates(String name) {
+        throw new UnsupportedOperationException("this server has no cluster secret");
     }
 
     @Override

@@ -17,6 +17,7 @@ import org.pcollections.TreePMap;
 /// @param mode the etcd that the cluster behaves as
 /// @param plan the target size and the latest join
 /// @param tokenCredential lets the leader publish the members' addresses at the discovery token; empty for none
+/// @param revocations those of the client certificates that come from a cluster secret
 public record ClusterRecord(
         int version,
         PSortedMap<Long, Integer> supported,
@@ -25,7 +26,8 @@ public record ClusterRecord(
         RepairGrant repair,
         ClusterMode mode,
         MemberPlan plan,
-        String tokenCredential) {
+        String tokenCredential,
+        Revocations revocations) {
     /// The `restoredIndex` of a restored store that has not applied an entry yet.
     public static final long RESTORE_PENDING = -1;
 
@@ -39,7 +41,16 @@ public record ClusterRecord(
 
     /// A record without the facts of cluster version 4.
     public ClusterRecord(int version, PSortedMap<Long, Integer> supported, long historyId, long restoredIndex) {
-        this(version, supported, historyId, restoredIndex, RepairGrant.NONE, ClusterMode.UNSET, MemberPlan.NONE, "");
+        this(
+                version,
+                supported,
+                historyId,
+                restoredIndex,
+                RepairGrant.NONE,
+                ClusterMode.UNSET,
+                MemberPlan.NONE,
+                "",
+                Revocations.NONE);
     }
 
     /// Sorts by member ID, so that equal maps have equal encodings.
@@ -58,31 +69,42 @@ public record ClusterRecord(
                 repair,
                 mode,
                 plan,
-                tokenCredential);
+                tokenCredential,
+                revocations);
     }
 
     public ClusterRecord withRepair(RepairGrant grant) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, grant, mode, plan, tokenCredential);
+        return new ClusterRecord(
+                version, supported, historyId, restoredIndex, grant, mode, plan, tokenCredential, revocations);
     }
 
     public ClusterRecord withMode(ClusterMode other) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, other, plan, tokenCredential);
+        return new ClusterRecord(
+                version, supported, historyId, restoredIndex, repair, other, plan, tokenCredential, revocations);
     }
 
     public ClusterRecord withPlan(MemberPlan other) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, mode, other, tokenCredential);
+        return new ClusterRecord(
+                version, supported, historyId, restoredIndex, repair, mode, other, tokenCredential, revocations);
     }
 
     public ClusterRecord withTokenCredential(String other) {
-        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, mode, plan, other);
+        return new ClusterRecord(version, supported, historyId, restoredIndex, repair, mode, plan, other, revocations);
+    }
+
+    public ClusterRecord withRevocations(Revocations other) {
+        return new ClusterRecord(
+                version, supported, historyId, restoredIndex, repair, mode, plan, tokenCredential, other);
     }
 
     public ClusterRecord withHistory(long id) {
-        return new ClusterRecord(version, supported, id, restoredIndex, repair, mode, plan, tokenCredential);
+        return new ClusterRecord(
+                version, supported, id, restoredIndex, repair, mode, plan, tokenCredential, revocations);
     }
 
     public ClusterRecord restoredAt(long index) {
-        return new ClusterRecord(version, supported, historyId, index, repair, mode, plan, tokenCredential);
+        return new ClusterRecord(
+                version, supported, historyId, index, repair, mode, plan, tokenCredential, revocations);
     }
 
     /// Whether the next entry bumps the index.
@@ -94,6 +116,7 @@ public record ClusterRecord(
     public ClusterRecord forNewCluster() {
         return new ClusterRecord(version, INITIAL.supported, 0, restoredIndex)
                 .withMode(mode)
-                .withTokenCredential(tokenCredential);
+                .withTokenCredential(tokenCredential)
+                .withRevocations(revocations);
     }
 }

@@ -210,6 +210,8 @@ public final class Store {
             case Command.Leave leave -> leave(leave);
             case Command.SetTokenCredential(String credential) ->
                 settle(cluster.tokenCredential().isEmpty() ? cluster.withTokenCredential(credential) : cluster);
+            case Command.RevokeCertificates(String name) ->
+                settle(cluster.withRevocations(cluster.revocations().revoke(name, time)));
             case Command.AsOf past -> apply(past.command(), past.time());
             case Command.Adopt adopted -> adopt(adopted);
             case Command.V3 _ -> done();

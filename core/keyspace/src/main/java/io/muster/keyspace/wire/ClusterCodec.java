@@ -6,6 +6,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
+import io.muster.keyspace.membership.Revocations;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -53,6 +54,19 @@ final class ClusterCodec {
 
     static MemberPlan readPlan(ByteReader in) {
         return new MemberPlan(clusterSize(in), in.number(), in.number(), in.number());
+    }
+
+    static void writeRevocations(ByteWriter out, Revocations revocations) {
+        out.list(List.copyOf(revocations.generations().entrySet()), (to, entry) -> to.string(entry.getKey())
+                .number(entry.getValue()));
+    }
+
+    static Revocations readRevocations(ByteReader in) {
+        var generations = Revocations.NONE.generations();
+        for (int left = in.size(); left > 0; left--) {
+            generations = generations.plus(in.string(), in.number());
+        }
+        return new Revocations(generations);
     }
 
     static void writeAdmit(ByteWriter out, Command.Admit admit) {

@@ -35,6 +35,7 @@ final class CommandCodec {
     private static final int ADMIT = 23;
     private static final int LEAVE = 24;
     private static final int SET_TOKEN_CREDENTIAL = 25;
+    private static final int REVOKE_CERTIFICATES = 26;
 
     private static final Instant LAST_TIME = Instant.ofEpochSecond(0, Long.MAX_VALUE);
 
@@ -93,6 +94,7 @@ final class CommandCodec {
                 out.number(c.initialSize());
             }
             case Command.SetTokenCredential c -> out.octet(SET_TOKEN_CREDENTIAL).string(c.credential());
+            case Command.RevokeCertificates c -> out.octet(REVOKE_CERTIFICATES).string(c.name());
             case Command.SetHistory c -> out.octet(SET_HISTORY).number(c.id()).flag(c.replace());
         }
     }
@@ -131,6 +133,7 @@ final class CommandCodec {
             case ADMIT -> ClusterCodec.readAdmit(in);
             case LEAVE -> new Command.Leave(in.number(), MemberCodec.readChange(in), ClusterCodec.clusterSize(in));
             case SET_TOKEN_CREDENTIAL -> new Command.SetTokenCredential(in.string());
+            case REVOKE_CERTIFICATES -> new Command.RevokeCertificates(in.string());
             case SET_HISTORY -> new Command.SetHistory(in.number(), in.flag());
             default -> throw in.malformed("has a command of unknown kind " + kind);
         };

@@ -7,6 +7,7 @@ import io.muster.keyspace.membership.ClusterRecord;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
+import io.muster.keyspace.membership.Revocations;
 import io.muster.keyspace.store.HistorySlot;
 import io.muster.keyspace.store.Store;
 import io.muster.keyspace.store.StoreImage;
@@ -42,6 +43,9 @@ public final class SnapshotCodec {
 
     /// The format of a cluster that has a [MemberPlan] or a token credential, which follow the mode.
     private static final int WITH_PLAN = 8;
+
+    /// The format of a cluster that has [Revocations], which follow the token credential.
+    private static final int WITH_REVOCATIONS = 9;
 
     private static final int PIECE = 1 << 16;
 
@@ -97,9 +101,15 @@ public final class SnapshotCodec {
             ClusterCodec.writePlan(out, image.cluster().plan());
             out.string(image.cluster().tokenCredential());
         }
+        if (format >= WITH_REVOCATIONS) {
+            ClusterCodec.writeRevocations(out, image.cluster().revocations());
+        }
     }
 
     private static int format(StoreImage image) {
+        if (!image.cluster().revocations().equals(Revocations.NONE)) {
+            return WITH_REVOCATIONS;
+        }
         if (!image.cluster().plan().equals(MemberPlan.NONE)
                 || !image.cluster().tokenCredential().isEmpty()) {
             return WITH_PLAN;
@@ -114,7 +124,7 @@ public final class SnapshotCodec {
     }
 
     static StoreImage read(ByteReader in) {
-        int version = in.version(WITHOUT_ACCESS, WITH_PLAN);
+        int version = in.version(WITHOUT_ACCESS, WITH_REVOCATIONS);
         ClusterRecord cluster = version < WITH_CLUSTER ? ClusterRecord.INITIAL : ClusterCodec.read(in);
         long index = in.number();
         Instant logTime = in.instant();
@@ -137,6 +147,9 @@ public final class SnapshotCodec {
         }
         if (version >= WITH_PLAN) {
             cluster = cluster.withPlan(ClusterCodec.readPlan(in)).withTokenCredential(in.string());
+        }
+        if (version >= WITH_REVOCATIONS) {
+            cluster = cluster.withRevocations(ClusterCodec.readRevocations(in));
         }
         var image = new StoreImage(index, logTime, root, ClusterMembers.of(present, removed), history, access, cluster);
         in.end();

@@ -130,6 +130,7 @@ final class NaiveKeyspace {
                     Command.BeginRepair _,
                     Command.MergeMode _,
                     Command.SetTokenCredential _,
+                    Command.RevokeCertificates _,
                     Command.EndRepair _,
                     Command.SetHistory _,
                     Command.V3 _ -> new Event(Action.GET, alone(Key.ROOT, time), null, index);

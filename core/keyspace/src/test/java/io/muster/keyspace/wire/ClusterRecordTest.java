@@ -1,6 +1,7 @@
 package io.muster.keyspace.wire;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.Command;
 import io.muster.keyspace.membership.Admission;
@@ -8,6 +9,7 @@ import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.membership.MemberPlan;
 import io.muster.keyspace.membership.RepairGrant;
+import io.muster.keyspace.membership.Revocations;
 import io.muster.keyspace.store.Entry;
 import io.muster.keyspace.store.Store;
 import java.io.ByteArrayOutputStream;
@@ -104,6 +106,45 @@ class ClusterRecordTest {
         assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
         assertEquals(MemberPlan.NONE, store.cluster().forNewCluster().plan());
         assertEquals("first", store.cluster().forNewCluster().tokenCredential());
+    }
+
+    @Test
+    void revocationsRiseWhileTheClockStandsAndOutliveTheCluster() {
+        report(Map.of(1L, 4));
+        apply(new Command.RevokeCertificates("app"));
+        apply(new Command.RevokeCertificates("app"));
+
+        assertEquals(
+                Map.of("app", 2L), store.cluster().forNewCluster().revocations().generations());
+        assertEquals(9, snapshot()[0]);
+        assertEquals(store.cluster(), SnapshotCodec.decode(snapshot()).cluster());
+        assertEquals(0, store.index());
+    }
+
+    @Test
+    void revocationAfterARestoreCoversTheLostGenerations() {
+        report(Map.of(1L, 4));
+        byte[] backup = snapshot();
+        Command revoke = new Command.RevokeCertificates("app");
+        store.apply(new Entry(Instant.ofEpochSecond(100), List.of(revoke, revoke, revoke)));
+        long lost = store.cluster().revocations().generation("app");
+
+        store.restore(SnapshotCodec.decode(backup));
+        store.apply(new Entry(Instant.ofEpochSecond(101), List.of(revoke)));
+
+        assertTrue(store.cluster().revocations().generation("app") > lost);
+    }
+
+    @Test
+    void fullListOfRevocationsTakesOnlyKnownNames() {
+        for (int i = 0; i < Revocations.MAX_NAMES; i++) {
+            apply(new Command.RevokeCertificates("app" + i));
+        }
+        apply(new Command.RevokeCertificates("other"));
+        apply(new Command.RevokeCertificates("app0"));
+
+        assertEquals(0, store.cluster().revocations().generation("other"));
+        assertEquals(2, store.cluster().revocations().generation("app0"));
     }
 
     private void apply(Command command) {

@@ -57,6 +57,7 @@ class EntryCodecTest {
                     List.of(new MemberInfo(-7, "", List.of("http://b:2380"), List.of()))),
             new Command.Leave(-3, new Command.ChangeMembers(new MemberChange.Remove(-3), List.of(), true), 5),
             new Command.SetTokenCredential("secret"),
+            new Command.RevokeCertificates("app"),
             new Command.BumpIndex(),
             new Command.V3(new byte[] {0, -1, 7}),
             new Command.Adopt(

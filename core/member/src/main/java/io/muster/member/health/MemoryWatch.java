@@ -301,6 +301,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
                     Command.Admit _,
                     Command.Leave _,
                     Command.SetTokenCredential _,
+                    Command.RevokeCertificates _,
                     Command.EndRepair _,
                     Command.SetHistory _,
                     Command.V3 _,

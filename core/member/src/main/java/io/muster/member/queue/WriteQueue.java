@@ -366,6 +366,7 @@ public final class WriteQueue {
                     Command.ChangeMembers _,
                     Command.Admit _,
                     Command.Leave _,
+                    Command.RevokeCertificates _,
                     Command.Adopt _ -> 256;
             case Command.V3 c -> c.encoded().length;
             case Command.AsOf c -> sizeOf(c.command());

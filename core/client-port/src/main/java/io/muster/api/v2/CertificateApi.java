@@ -1,0 +1,186 @@
+package io.muster.api.v2;
+
+import io.muster.api.v2.MessageRoutes.Denial;
+import io.muster.common.admission.Audience;
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.SecretRing;
+import io.muster.common.secret.SecretSettings;
+import io.muster.common.tls.CertificateTemplate;
+import io.muster.common.tls.Pem;
+import io.muster.http.server.Exchange;
+import io.muster.http.tls.RequestCertificates;
+import io.muster.keyspace.Failure;
+import io.muster.keyspace.Key;
+import io.muster.keyspace.access.Access;
+import io.muster.keyspace.membership.Revocations;
+import io.muster.member.MemberView;
+import io.muster.member.cluster.CertificateProtocol;
+import io.muster.member.cluster.CertificateProtocol.CertificateName;
+import io.muster.member.cluster.CertificateProtocol.Enforced;
+import io.muster.member.cluster.CertificateProtocol.Generations;
+import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
+import io.muster.member.cluster.CertificateProtocol.IssueTerms;
+import io.muster.member.cluster.CertificateProtocol.RenewalOrder;
+import io.muster.member.cluster.CertificateProtocol.RenewedCertificate;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECPublicKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import javax.crypto.KeyAgreement;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The routes of [CertificateProtocol].
+///
+/// @param closeRevoked closes the connections of clients whose revocation this member has applied
+record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRevoked) {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateApi.class);
+    private static final String COMMAND = "etcdctl cert";
+    private static final String FLEET = "/_coreos.com/fleet";
+    private static final String REISSUE = "; get a new one with etcdctl cert issue";
+
+    void addTo(MessageRoutes routes) {
+        Audience holders = Audience.SECRET_HOLDERS;
+        routes.add(
+                CertificateProtocol.GENERATIONS,
+                holders,
+                COMMAND,
+                GenerationsQuery.class,
+                (_, _) -> new Generations(current().generations()));
+        routes.add(CertificateProtocol.TERMS, holders, COMMAND, CertificateName.class, (of, _) -> terms(of.name()));
+        routes.add(CertificateProtocol.REVOKE, holders, COMMAND, CertificateName.class, (of, _) -> revoke(of.name()));
+        routes.add(
+                CertificateProtocol.ENFORCE,
+                holders,
+                COMMAND,
+                CertificateName.class,
+                (of, _) -> enforce(current().generation(of.name())));
+        routes.add(CertificateProtocol.RENEW, Audience.ANYONE, COMMAND, RenewalOrder.class, this::renew);
+    }
+
+    private Revocations current() throws Denial {
+        if (member.keyspace().barrier().join().isPresent()) {
+            throw new Denial(503, "it has no quorum; start the other members");
+        }
+        return member.cluster().revocations();
+    }
+
+    private IssueTerms terms(String name) throws Denial {
+        long generation = current().generation(name);
+        SecretRing ring = secret.file().current();
+        return new IssueTerms(generation, newest(ring), cas(ring), controlsFleet(name));
+    }
+
+    private boolean controlsFleet(String name) {
+        Access access = member.access();
+        String unit = FLEET + "/job/any.service/object";
+        // Any client can choose to be a guest.
+        boolean writes = !access.enabled()
+                || access.allowsGuest(unit, true)
+                || access.user(name)
+                        .filter(user -> access.allows(user, unit, true, false))
+                        .isPresent();
+        return writes
+                && member.survey()
+                        .find(Key.of(FLEET + "/machines"))
+                        .filter(machines -> machines.size() > 0)
+                        .isPresent();
+    }
+
+    private Enforced revoke(String name) throws Denial {
+        long before = current().generation(name);
+        int version = member.cluster().version();
+        if (version < Revocations.CLUSTER_VERSION) {
+            throw new Denial(
+                    409,
+                    "revocation needs cluster version " + Revocations.CLUSTER_VERSION + ", but the cluster has "
+                            + version + "; upgrade and start all members, without --max-cluster-version");
+        }
+        if (member.revokeCertificates(name).join() instanceof Failure failure) {
+            throw new Denial(503, failure.cause());
+        }
+        long generation = member.cluster().revocations().generation(name);
+        if (generation == before) {
+            throw new Denial(
+                    409,
+                    "the cluster has reached its limit of " + Revocations.MAX_NAMES
+                            + " revoked names; invalidate all certificates with etcdctl secret rotate");
+        }
+        LOG.info("revoked the client certificates of {}", name);
+        return enforce(generation);
+    }
+
+    private Enforced enforce(long applied) {
+        closeRevoked.run();
+        return new Enforced(member.id(), applied, member.members());
+    }
+
+    private RenewedCertificate renew(RenewalOrder order, Exchange exchange) throws Denial {
+        X509Certificate shown = RequestCertificates.of(exchange.request()).orElse(null);
+        if (shown == null || !(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.User user)) {
+            throw new Denial(
+                    403, "only a certificate from etcdctl cert issue can be renewed; present it at an https URL");
+        }
+        PublicKey key = publicKey(order.publicKey());
+        // Read once, so that a concurrent revocation also covers the new certificate.
+        long generation = current().generation(user.name());
+        String subject = "the certificate of " + user.name();
+        if (user.generation() < generation) {
+            throw new Denial(403, subject + " is revoked" + REISSUE);
+        }
+        // A connection can outlast its certificate.
+        Instant now = secret.clock().instant();
+        Instant from = shown.getNotBefore().toInstant();
+        Instant until = shown.getNotAfter().toInstant();
+        if (now.isBefore(from) || now.isAfter(until)) {
+            throw new Denial(403, subject + " is valid only from " + from + " to " + until + REISSUE);
+        }
+        // With another CA, a thief of the old secret could keep access after a rotation.
+        SecretRing ring = secret.file().current();
+        DerivedCa ca = ring.cas(DerivedCa.Port.CLIENT).stream()
+                .filter(each -> each.isIssuerOf(shown))
+                .findFirst()
+                .orElseThrow(() -> new Denial(403, subject + " comes from a former cluster secret" + REISSUE));
+        Duration lifetime = Duration.between(from, until).minus(DerivedCa.BACKDATING);
+        X509Certificate renewed = ca.issue(new CertifiedClient.User(user.name(), generation), key, now, lifetime);
+        LOG.info("renewed {} until {}", subject, renewed.getNotAfter().toInstant());
+        return new RenewedCertificate(
+                Pem.text(renewed), cas(ring), !ca.fingerprint().equals(newest(ring)));
+    }
+
+    private static PublicKey publicKey(String base64) throws Denial {
+        try {
+            KeyFactory factory = KeyFactory.getInstance("EC");
+            var given = (ECPublicKey) factory.generatePublic(
+                    new X509EncodedKeySpec(Base64.getDecoder().decode(base64)));
+            // Rebuilt from the point, so that the CA signs no other bytes of the client's choice.
+            var probe = (ECPrivateKey) CertificateTemplate.newKeys().getPrivate();
+            PublicKey key = factory.generatePublic(new ECPublicKeySpec(given.getW(), probe.getParams()));
+            // A key agreement checks that the point is on the curve.
+            KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
+            agreement.init(probe);
+            agreement.doPhase(key, true);
+            return key;
+        } catch (GeneralSecurityException | RuntimeException _) {
+            throw new Denial(400, "the public key is not a valid P-256 key; use etcdctl cert renew");
+        }
+    }
+
+    private static String newest(SecretRing ring) {
+        return ring.fingerprints().getLast();
+    }
+
+    private static List<String> cas(SecretRing ring) {
+        return ring.trusted(DerivedCa.Port.CLIENT).stream().map(Pem::text).toList();
+    }
+}

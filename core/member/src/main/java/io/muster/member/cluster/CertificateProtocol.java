@@ -1,0 +1,61 @@
+package io.muster.member.cluster;
+
+import io.muster.common.secret.CertifiedClient;
+import io.muster.keyspace.membership.MemberInfo;
+import java.util.List;
+import java.util.Map;
+
+/// The messages of `etcdctl cert`, as JSON on the client port of a member with a cluster secret. All routes but
+/// [#RENEW] are for holders of the secret. All are linearizable, and return status 503 without a quorum.
+public final class CertificateProtocol {
+
+    /// Takes a [GenerationsQuery], and returns [Generations].
+    public static final String GENERATIONS = "/muster/cert/generations";
+
+    /// Takes a [CertificateName], changes nothing, and returns [IssueTerms].
+    public static final String TERMS = "/muster/cert/terms";
+
+    /// Takes a [CertificateName], revokes its certificates, and returns [Enforced].
+    public static final String REVOKE = "/muster/cert/revoke";
+
+    /// Takes a [CertificateName], and returns [Enforced] once the member has closed the connections of revoked clients.
+    public static final String ENFORCE = "/muster/cert/enforce";
+
+    /// Takes a [RenewalOrder] from the client whose certificate is to be renewed, and returns a [RenewedCertificate].
+    public static final String RENEW = "/muster/cert/renew";
+
+    private CertificateProtocol() {}
+
+    /// A request without parameters.
+    public record GenerationsQuery() {}
+
+    /// The current generation of each name that has been revoked.
+    public record Generations(Map<String, Long> generations) {}
+
+    /// The CN of client certificates.
+    public record CertificateName(String name) {
+        public CertificateName {
+            if (!CertifiedClient.User.isName(name)) {
+                throw new IllegalArgumentException("invalid name; " + CertifiedClient.User.NAME_RULE);
+            }
+        }
+    }
+
+    /// What a new certificate for a name needs.
+    ///
+    /// @param issuer the fingerprint of the secret that must sign it: during a rotation, the new one
+    /// @param cas the client CAs, in PEM
+    /// @param controlsFleet whether fleet runs, and this client could write its keys
+    public record IssueTerms(long generation, String issuer, List<String> cas, boolean controlsFleet) {}
+
+    /// A member's confirmation that it serves no certificate of a name below this generation.
+    public record Enforced(long memberId, long generation, List<MemberInfo> members) {}
+
+    /// The new P-256 public key, as base64 of its X.509 encoding.
+    public record RenewalOrder(String publicKey) {}
+
+    /// The new certificate and the client CAs, in PEM.
+    ///
+    /// @param retiring whether a rotation is about to drop the certificate's CA
+    public record RenewedCertificate(String certificate, List<String> cas, boolean retiring) {}
+}
