@@ -64,13 +64,18 @@ public final class CloudConfigParser {
     /// Parses a document after its address placeholders were filled in. The findings keep the positions of the
     /// text before that.
     public static Parsed parse(UserData data, Scope scope, Addresses addresses) {
+        return parse(data, scope, addresses, null);
+    }
+
+    /// The same, with a [Deployment#defaultName].
+    public static Parsed parse(UserData data, Scope scope, Addresses addresses, @Nullable String defaultName) {
         Report.Builder report = new Report.Builder();
         Optional<Value.Section> document =
-                new DocumentReader(scope, new Deployment(addresses, null, null), report).read(data);
+                new DocumentReader(scope, new Deployment(addresses, null, null, defaultName), report).read(data);
         UserData filled = data.mapDocuments(addresses::fill);
         if (document.isPresent() && !filled.equals(data)) {
             Report.Builder second = new Report.Builder();
-            document = new DocumentReader(scope, Deployment.UNKNOWN, second).read(filled);
+            document = new DocumentReader(scope, new Deployment(null, null, null, defaultName), second).read(filled);
             if (second.build().hasErrors()) {
                 report.addAll(second.build());
             }

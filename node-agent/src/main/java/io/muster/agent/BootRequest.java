@@ -65,12 +65,35 @@ record BootRequest(
         return read(new BootSource.Choice(source, how.scopeOf(source)), Optional.empty(), options, how, err);
     }
 
+    /// The same for a member that runs in this process. Unlike that of a systemd unit, it is named by `--hostname`.
+    static BootRequest readForOwnMember(Datasource source, MachineOptions options, SourceOptions how, PrintWriter err)
+            throws CommandFailed, IOException, InterruptedException {
+        return read(
+                new BootSource.Choice(source, how.scopeOf(source)),
+                Optional.empty(),
+                options.hostname(),
+                options,
+                how,
+                err);
+    }
+
     /// Reads a chosen source.
     ///
     /// @param detection present when the request is for the running system
     static BootRequest read(
             BootSource.Choice choice,
             Optional<AddressDetection> detection,
+            MachineOptions options,
+            SourceOptions how,
+            PrintWriter err)
+            throws CommandFailed, IOException, InterruptedException {
+        return read(choice, detection, null, options, how, err);
+    }
+
+    private static BootRequest read(
+            BootSource.Choice choice,
+            Optional<AddressDetection> detection,
+            @Nullable String defaultName,
             MachineOptions options,
             SourceOptions how,
             PrintWriter err)
@@ -93,7 +116,7 @@ record BootRequest(
                 ? detection.get().complete(data, options.addresses(platform, Map.of()), suggested, System.getenv(), err)
                 : new AddressDetection.Detected(options.addresses(platform, variables), List.of());
         Addresses addresses = detected.addresses();
-        Parsed parsed = CloudConfigParser.parse(data, scope, addresses);
+        Parsed parsed = CloudConfigParser.parse(data, scope, addresses, defaultName);
         parsed.report().lines(source.name()).forEach(err::println);
         Optional<String> userDataError = fetched.userDataError();
         if (data instanceof UserData.Nothing && userDataError.isEmpty()) {

@@ -73,7 +73,7 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() throws CommandFailed, IOException, InterruptedException, StartFailure {
         @Nullable PortBase ports = ports();
         PrintWriter out = spec.commandLine().getOut();
-        BootRequest request = BootRequest.read(
+        BootRequest request = BootRequest.readForOwnMember(
                         sources.choose(file),
                         machine,
                         sources,

@@ -17,7 +17,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Collectors;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,8 +76,8 @@ class UpTest {
             Agent agent = Agent.run(up(taken.getLocalPort()));
 
             assertEquals(1, agent.exitCode());
-            assertEquals(1, withoutFindings(agent).lines().count(), agent.errors());
-            assertTrue(withoutFindings(agent).contains(String.valueOf(taken.getLocalPort())), agent.errors());
+            assertEquals(1, agent.errors().lines().count(), agent.errors());
+            assertTrue(agent.errors().contains(String.valueOf(taken.getLocalPort())), agent.errors());
         }
     }
 
@@ -88,8 +88,10 @@ class UpTest {
         Agent agent = Agent.run(up(port));
 
         assertEquals(1, agent.exitCode());
-        assertTrue(
-                withoutFindings(agent).startsWith("node-agent: couldn't find local name \"core-01\""), agent.errors());
+        List<String> lines = agent.errors().lines().toList();
+        assertEquals(2, lines.size(), agent.errors());
+        assertTrue(lines.getFirst().contains("does not have \"core-01\", the name of this member"), agent.errors());
+        assertTrue(lines.getLast().startsWith("node-agent: couldn't find local name \"core-01\""), agent.errors());
         assertFalse(Files.exists(root));
     }
 
@@ -213,12 +215,5 @@ class UpTest {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.send(request.build(), BodyHandlers.ofString());
         }
-    }
-
-    private String withoutFindings(Agent agent) {
-        return agent.errors()
-                .lines()
-                .filter(line -> !line.startsWith(file + ":"))
-                .collect(Collectors.joining("\n"));
     }
 }

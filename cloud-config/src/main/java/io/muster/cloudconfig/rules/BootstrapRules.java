@@ -9,13 +9,14 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Rules for the options by which a member without data finds its cluster.
-record BootstrapRules(DeclaredMember member, Report.Builder report) {
+record BootstrapRules(DeclaredMember member, Deployment deployment, Report.Builder report) {
     private static final Pattern JOIN_URL = Pattern.compile("(https?|unixs?)://[^/@\\s]+:[0-9]+/?");
 
     void check() {
@@ -105,7 +106,7 @@ record BootstrapRules(DeclaredMember member, Report.Builder report) {
     }
 
     private void ownEntry(Map<String, List<UrlSyntax>> members) {
-        String name = member.get("name").orElse("");
+        String name = member.get("name").orElse(Objects.requireNonNullElse(deployment.defaultName(), ""));
         List<UrlSyntax> listed = members.get(name);
         if (listed != null) {
             sameUrls(name, listed);

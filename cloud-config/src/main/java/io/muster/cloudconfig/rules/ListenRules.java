@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /// Rules that compare the URLs on which a member listens with those that it advertises. The hosts may differ, as
 /// behind NAT.
-record ListenRules(DeclaredMember member, Report.Builder report) {
+record ListenRules(DeclaredMember member, Deployment deployment, Report.Builder report) {
     void check() {
         OptionValues.REPLACEMENTS.forEach((old, replacements) -> replacements.stream()
                 .filter(option -> member.has(old) && member.has(option))
@@ -67,8 +67,9 @@ record ListenRules(DeclaredMember member, Report.Builder report) {
         }
     }
 
-    private static boolean serves(UrlSyntax socket, UrlSyntax advertised) {
-        String host = advertised.host();
+    private boolean serves(UrlSyntax socket, UrlSyntax advertised) {
+        Addresses known = deployment.addresses();
+        String host = known == null ? advertised.host() : known.fill(advertised.host());
         // a hostname may resolve to a loopback address
         boolean isRemote = (DeclaredMember.isIpAddress(host) || Addresses.hasPlaceholder(host))
                 && !UrlSyntax.isLoopback(host)

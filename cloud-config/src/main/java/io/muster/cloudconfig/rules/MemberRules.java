@@ -32,9 +32,9 @@ final class MemberRules {
         }
         sections.stream().findFirst().ifPresent(member -> {
             timing(member, report);
-            new BootstrapRules(member, report).check();
+            new BootstrapRules(member, deployment, report).check();
             new ClusterIdentityRules(member, deployment, report).check();
-            new ListenRules(member, report).check();
+            new ListenRules(member, deployment, report).check();
             new MemberTlsRules(member, report).check();
         });
     }
