@@ -3,7 +3,6 @@ package io.muster.keyspace.server;
 import io.muster.api.v2.V2Switch;
 import io.muster.api.v3.call.V3Policy;
 import io.muster.host.process.OffsetClock;
-import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -21,6 +20,8 @@ import java.util.function.Supplier;
 /// Collects this member's [Vitals].
 record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Policy policy)
         implements Supplier<Vitals> {
+    private static final String FLEET_UNIT = "/_coreos.com/fleet/job/any.service/object";
+
     private record V3Facts(long bytes, List<String> alarms, boolean auth) {}
 
     /// Not loaded without v3 data.
@@ -58,16 +59,18 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
                 tls.expiries(),
                 openApis(v3),
                 new V2Switch(member, policy.emulation()).outlastsV3Auth(),
-                member.targetSize());
+                member.targetSize(),
+                new OpenPorts(config, tls).ofMember());
     }
 
     private List<String> openApis(V3Facts v3) {
-        if (member.isPartial() || config.addresses().listenClients().stream().noneMatch(this::admitsAnyone)) {
+        if (member.isPartial() || !new OpenPorts(config, tls).includeClientPort()) {
             return List.of();
         }
         Access v2 = member.access();
         List<String> open = new ArrayList<>();
-        if (policy.servesV2().getAsBoolean() && (!v2.enabled() || v2.allowsGuest("/", true))) {
+        if (policy.servesV2().getAsBoolean()
+                && (!v2.enabled() || v2.allowsGuest("/", true) || v2.allowsGuest(FLEET_UNIT, true))) {
             open.add("v2");
         }
         // v2 authentication also protects the v3 API.
@@ -75,13 +78,6 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
             open.add("v3");
         }
         return open;
-    }
-
-    // By the text, because resolving a name could block.
-    private boolean admitsAnyone(ServerUrl url) {
-        boolean local = url.text().startsWith("unix") || url.host().matches("localhost|127(\\.\\d+){3}|\\[?::1]?");
-        return !local
-                && !(url.secure() && tls.clients() != null && tls.clients().requiresCertificate());
     }
 
     // As df computes it, without the space that is reserved for root.

@@ -33,6 +33,16 @@ public record Diagnosis(
             return error ? "error" : "warning";
         }
 
+        /// The problem and its remedy in one line.
+        public String line() {
+            return problem + "; " + remedy;
+        }
+
+        /// The same finding, with the servers that have it.
+        public Problem at(String servers) {
+            return new Problem(error, check, member, problem + " (" + servers + ")", remedy);
+        }
+
         public void writeTo(JsonWriter json) {
             json.open()
                     .member("severity", severity())

@@ -1,6 +1,7 @@
 package io.muster.member.doctor;
 
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.member.doctor.Examination.Observed;
 import io.muster.member.peer.Vitals;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ final class ClusterChecks {
         checks.store();
         checks.versions();
         checks.authentication();
+        checks.reportedWarnings();
         return checks.found;
     }
 
@@ -165,17 +167,27 @@ final class ClusterChecks {
         List<String> open =
                 vitals.stream().flatMap(each -> each.openApis().stream()).toList();
         if (open.contains("v2")) {
-            warning(
-                    "auth-v2",
-                    "anyone who reaches a client port can write v2 keys",
-                    "with ETCDCTL_API=2, run etcdctl user add root, etcdctl auth enable and etcdctl -u root role remove guest; or use https client URLs with --client-cert-auth, or --enable-v2=false");
+            found.add(Exposure.V2.warning());
         }
         if (open.contains("v3")) {
-            warning(
-                    "auth-v3",
-                    "anyone who reaches a client port can write v3 keys",
-                    "with ETCDCTL_API=3, run etcdctl user add root and etcdctl auth enable; or use https client URLs with --client-cert-auth, or --enable-v3=false");
+            found.add(Exposure.V3.warning());
         }
+    }
+
+    // Members usually share their configuration, so each warning appears once.
+    private void reportedWarnings() {
+        Map<String, Problem> warnings = new TreeMap<>();
+        Map<String, List<String>> reporters = new TreeMap<>();
+        for (Observed each : cluster.members()) {
+            for (Problem warning : each.vitals().map(Vitals::warnings).orElse(List.of())) {
+                warnings.putIfAbsent(warning.check(), warning);
+                reporters
+                        .computeIfAbsent(warning.check(), _ -> new ArrayList<>())
+                        .add(cluster.label(each));
+            }
+        }
+        warnings.forEach(
+                (check, warning) -> found.add(warning.at(String.join(", ", reporters.getOrDefault(check, List.of())))));
     }
 
     private void error(String check, String problem, String remedy) {

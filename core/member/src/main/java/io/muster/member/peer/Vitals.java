@@ -1,7 +1,9 @@
 package io.muster.member.peer;
 
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// What a member reports for the checks of `etcdctl doctor`.
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// @param openApis those of `v2` and `v3` that other machines can write to without credentials
 /// @param keepsV2 whether it serves v2 under v3 authentication; null from a release before 0.3.0
 /// @param targetSize the number of voters that the cluster is meant to have; 0 from a release before 0.3.0
+/// @param warnings those that the member finds by itself
 public record Vitals(
         long clockMillis,
         List<Long> connected,
@@ -34,4 +37,10 @@ public record Vitals(
         Map<String, Long> expiries,
         List<String> openApis,
         @Nullable Boolean keepsV2,
-        int targetSize) {}
+        int targetSize,
+        List<Problem> warnings) {
+    public Vitals {
+        // Releases before 0.3.0 send none.
+        warnings = Objects.requireNonNullElse(warnings, List.of());
+    }
+}

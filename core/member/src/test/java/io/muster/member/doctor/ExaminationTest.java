@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.member.health.Divergence;
 import io.muster.member.peer.CallingPeer;
 import io.muster.member.peer.MemberFigures;
@@ -41,6 +42,7 @@ class ExaminationTest {
         List<String> peerUrls = List.of();
         CallingPeer caller = CallingPeer.UNKNOWN;
         int target = 2;
+        List<Problem> warnings = List.of();
 
         Examination.Observed as(long id) {
             var vitals = new Vitals(
@@ -57,7 +59,8 @@ class ExaminationTest {
                     Map.of("cert-file", NOW / 1000 + certificateDays * 86_400L),
                     open,
                     false,
-                    target);
+                    target,
+                    warnings);
             return new Examination.Observed(
                     new MemberInfo(
                             id,
@@ -106,6 +109,7 @@ class ExaminationTest {
         assertEquals("warning quota", findings(third -> third.quota = 80));
         assertEquals("error quota", findings(third -> third.alarms = List.of("NOSPACE")));
         assertEquals("warning auth-v2, warning auth-v3", findings(third -> third.open = List.of("v2", "v3")));
+        assertEquals("warning auth-peer", findings(third -> third.warnings = List.of(Exposure.PEER.warning())));
         assertEquals("error quorum", findings(false, Divergence.NONE, new Report()));
         assertEquals("error fenced", findings(false, Divergence.NONE.withFence("the cause"), new Report()));
         assertEquals("error divergence 3", findings(true, new Divergence(Set.of(3L), Set.of(), false), new Report()));

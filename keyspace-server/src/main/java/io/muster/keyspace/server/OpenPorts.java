@@ -1,0 +1,53 @@
+package io.muster.keyspace.server;
+
+import io.muster.http.server.ServerUrl;
+import io.muster.http.tls.ServerTls;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Which of a server's ports other machines can use without a certificate.
+record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
+    /// Whether a member's client port is one. Passwords may still protect it.
+    boolean includeClientPort() {
+        return admitsAnyone(config.addresses().listenClients(), tls.clients());
+    }
+
+    /// The warnings that passwords do not end.
+    List<Problem> ofMember() {
+        return warnings(Exposure.PEER, admitsAnyone(config.addresses().listenPeers(), tls.peers()));
+    }
+
+    List<Problem> ofProxy() {
+        return warnings(
+                Exposure.PROXY,
+                !config.proxy().readonly() && admitsAnyone(config.addresses().listenClients(), tls.metricsAndProxy()));
+    }
+
+    private List<Problem> warnings(Exposure port, boolean open) {
+        List<Problem> warnings = new ArrayList<>();
+        if (open) {
+            warnings.add(port.warning());
+        }
+        if (config.tls()
+                .secret()
+                .filter(secret -> secret.settings().transition())
+                .isPresent()) {
+            warnings.add(Exposure.TRANSITION.warning());
+        }
+        return warnings;
+    }
+
+    private static boolean admitsAnyone(List<ServerUrl> urls, @Nullable ServerTls port) {
+        return urls.stream()
+                .anyMatch(url -> !isLocal(url) && !(url.secure() && port != null && port.requiresCertificate()));
+    }
+
+    // By the text, because resolving a name could block.
+    private static boolean isLocal(ServerUrl url) {
+        return url.text().startsWith("unix") || url.host().matches("localhost|127(\\.\\d+){3}|\\[?::1]?");
+    }
+}
