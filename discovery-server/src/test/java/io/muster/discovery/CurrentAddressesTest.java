@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.discovery.LocalNodes.Place;
 import io.muster.keyspace.server.KeyspaceServer;
+import io.muster.keyspace.wire.Diagnosis;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.testing.Eventually;
 import java.net.URI;
@@ -133,13 +134,21 @@ class CurrentAddressesTest {
         owner.close();
 
         try (CapturedOutput log = CapturedOutput.ofLog()) {
-            founded(nodes.run(a, other.flags()));
+            KeyspaceServer excluded = founded(nodes.run(a, other.flags()));
             Eventually.await("the warning", () -> log.text()
                     .contains("it has bootstrapped cluster " + Long.toHexString(owner.clusterId()) + ", not this one"));
             assertFalse(log.text().contains("published the members' addresses [" + a.peerUrl()));
-        }
+            assertEquals("discovery-token", excluded.warnings().getFirst().check());
+            String diagnosis = service.send(HttpRequest.newBuilder(URI.create(a.clientUrl() + Diagnosis.PATH))
+                            .build())
+                    .body();
+            assertTrue(diagnosis.contains("cannot publish at its discovery token"), diagnosis);
+            assertEquals(Optional.of(before), other.published());
 
-        assertEquals(Optional.of(before), other.published());
+            String token = other.discovery().getFirst().substring("--discovery=".length());
+            assertEquals(200, status("PUT", token + "/_cluster?value=" + PublishedCluster.RESET));
+            Eventually.await("the end of the warning", () -> excluded.warnings().isEmpty());
+        }
     }
 
     private static PublishedCluster awaitPublished(TokenKind.Issued token, Place... members) {

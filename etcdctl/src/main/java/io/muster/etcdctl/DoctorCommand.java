@@ -6,13 +6,16 @@ import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
+import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.keyspace.wire.JsonWriter;
 import io.muster.keyspace.wire.MalformedBytesException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -95,12 +98,13 @@ final class DoctorCommand {
         boolean mixed = Stream.concat(visits.stream(), further.stream())
                 .anyMatch(visit -> visit.failure().equals(NO_ROUTE));
         return Stream.concat(
-                        visits.stream().flatMap(visit -> ofEndpoint(visit).stream()),
+                        visits.stream().flatMap(visit -> Stream.concat(ofEndpoint(visit).stream(), ofServer(visit))),
                         merge(views).stream()
                                 .filter(finding ->
                                         !finding.check().equals(UNCHECKED) || !isExamined(finding.member(), views))
                                 .map(finding ->
                                         finding.check().equals(UNCHECKED) && !mixed ? asError(finding) : finding))
+                .distinct()
                 .sorted(Comparator.comparing(finding -> !finding.error()))
                 .toList();
     }
@@ -127,7 +131,7 @@ final class DoctorCommand {
     }
 
     private Optional<Problem> ofEndpoint(Visit visit) {
-        String proxy = visit.responded() ? proxyKind(visit.url()) : "";
+        String proxy = visit.responded() ? proxyHeader(visit.url(), Diagnosis.PROXY_HEADER) : "";
         if (visit.diagnosis() != null) {
             return proxy.equals(Diagnosis.FALLBACK)
                     ? Optional.of(
@@ -150,11 +154,24 @@ final class DoctorCommand {
                                 "start the members, or give their client URLs with --endpoints"));
     }
 
+    // No member knows these findings.
+    private Stream<Problem> ofServer(Visit visit) {
+        if (!visit.responded()) {
+            return new StoppedMemberCheck(Path.of(MemberRefusal.FILE)).of(Endpoint.parseAnyForm(visit.url())).stream();
+        }
+        List<String> checks =
+                List.of(proxyHeader(visit.url(), Exposure.PROXY_HEADER).split(",", -1));
+        return Stream.of(Exposure.values())
+                .map(Exposure::warning)
+                .filter(warning -> checks.contains(warning.check()))
+                .map(warning -> warning.at("proxy " + visit.url()));
+    }
+
     /// Empty unless the endpoint is a proxy.
-    private String proxyKind(String url) {
+    private String proxyHeader(String url, String name) {
         try {
             return cluster.askOne(Endpoint.parseAnyForm(url), HttpRequest.get("/v2/config/local/proxy"))
-                    .header(Diagnosis.PROXY_HEADER);
+                    .header(name);
         } catch (IOException | CommandFailure e) {
             return "";
         }

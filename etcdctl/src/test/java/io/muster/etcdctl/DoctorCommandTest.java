@@ -8,8 +8,10 @@ import io.muster.client.Cluster;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.client.TlsOptions;
+import io.muster.common.os.MemberRefusal;
 import io.muster.keyspace.wire.Diagnosis;
 import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,14 +20,18 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Members that have not reported their state.
 class DoctorCommandTest {
@@ -99,6 +105,33 @@ class DoctorCommandTest {
                 fallback.out().contains("runs as a proxy") && fallback.out().contains("node-agent join"),
                 fallback.out());
         assertEquals(HEALTHY, doctor(asProxy(member(unchecked(List.of())), "configured")));
+    }
+
+    @Test
+    void anOpenProxyIsOnlyAWarning() throws IOException {
+        String url = member(unchecked(List.of()));
+        servers.getLast().createContext("/v2/config/local/proxy", exchange -> {
+            exchange.getResponseHeaders().add(Exposure.PROXY_HEADER, "auth-proxy,unknown");
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+
+        CommandLine result = doctor(url);
+
+        assertEquals(0, result.exitCode());
+        assertTrue(result.out().matches("(?s).*fleet unit as root.*cluster secret.*warnings: 1\n"), result.out());
+    }
+
+    @Test
+    void namesWhyTheMemberOfThisMachineStaysStopped(@TempDir Path directory) throws IOException {
+        var check = new StoppedMemberCheck(directory.resolve("removed"));
+        Endpoint local = Endpoint.parse("127.0.0.1:1");
+        assertEquals(Optional.empty(), check.of(local));
+
+        Files.writeString(check.file(), MemberRefusal.statusText("the name is taken") + "\n");
+
+        assertTrue(check.of(local).orElseThrow().problem().endsWith(": the name is taken"));
+        assertEquals(Optional.empty(), check.of(Endpoint.parse("203.0.113.77:1")));
     }
 
     private String asProxy(String url, String kind) {

@@ -1,6 +1,7 @@
 package io.muster.fleetd;
 
 import io.muster.common.net.Deadline;
+import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.TlsFiles;
@@ -30,8 +31,7 @@ import org.slf4j.LoggerFactory;
 final class RunningNode {
     private static final Logger LOG = LoggerFactory.getLogger(RunningNode.class);
 
-    // Written by member-stopped.sh.
-    private static final Path REMOVAL_FILE = Path.of("/run/muster-member/removed");
+    private static final Path REMOVAL_FILE = Path.of(MemberRefusal.FILE);
     private static final Duration HANDOVER_MAX = Duration.ofSeconds(2);
     private static final Duration LOOK = Duration.ofMillis(10);
 

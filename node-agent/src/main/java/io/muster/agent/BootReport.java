@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.muster.agent.machine.ServiceHealth;
 import io.muster.agent.machine.StoredScript;
 import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.plan.Plan;
@@ -182,7 +183,11 @@ record BootReport(
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("%-10s %s, %s".formatted(state, source.isEmpty() ? "no source" : "from " + source, when()));
-        message.lines().forEach(line -> lines.add((state.equals(APPLIED) ? "note       " : "because    ") + line));
+        message.lines()
+                .forEach(line -> lines.add(
+                        line.startsWith(ServiceHealth.WARNING)
+                                ? "warning    " + line.substring(ServiceHealth.WARNING.length())
+                                : (state.equals(APPLIED) ? "note       " : "because    ") + line));
         lines.addAll(findings);
         steps.forEach(step -> lines.add(step.toString()));
         return lines;

@@ -1,5 +1,6 @@
 package io.muster.agent;
 
+import io.muster.agent.machine.ServiceHealth;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.AccessDeniedException;
@@ -89,6 +90,7 @@ final class StatusCommand implements Callable<Integer> {
             }
             report.stream()
                     .flatMap(found -> found.message().lines())
+                    .filter(line -> !line.startsWith(ServiceHealth.WARNING))
                     .filter(printed::add)
                     .forEach(line -> spec.commandLine().getErr().println("waiting: " + line));
             Thread.sleep(POLL_INTERVAL);

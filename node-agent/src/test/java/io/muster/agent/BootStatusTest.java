@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.agent.machine.CommandRunner;
+import io.muster.common.os.MemberRefusal;
+import io.muster.common.os.ServerReport;
+import io.muster.common.os.ServiceCondition;
+import io.muster.common.os.ServiceCondition.Level;
 import io.muster.storage.RemovalMark;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class BootStatusTest {
     private static final String MEMBER = "etcd2.service";
     private static final String FLEET = "fleet.service";
-    private static final String HEALTHY = "StatusText=ok: member 1 has a leader";
+    private static final String HEALTHY = report(Level.OK, "member 1 has a leader", 3600);
 
     private final Map<String, String> units = new HashMap<>();
     private String journal = "";
@@ -58,11 +62,11 @@ class BootStatusTest {
     void followsTheMembersOwnReport() throws IOException {
         active(MEMBER, 5, HEALTHY);
         assertEquals("", assertState("applied", "").message());
-        active(MEMBER, 5, "StatusText=waiting: no leader");
+        active(MEMBER, 5, report(Level.WAITING, "no leader", 3600));
         assertState("running", "no leader");
-        active(MEMBER, 5, "StatusText=failed: moved");
+        active(MEMBER, 5, report(Level.FAILED, "moved", 3600));
         assertState("failed", "moved");
-        active(MEMBER, 5, "StatusText=note: a proxy");
+        active(MEMBER, 5, report(Level.NOTE, "a proxy", 3600));
         assertTrue(assertState("applied", "a proxy").lines().contains("note       a proxy"));
         active(MEMBER, 5, "StatusText=");
         assertState("applied", "does not report");
@@ -111,6 +115,48 @@ class BootStatusTest {
         assertState("failed", "duplicate machine ID");
         units.remove(FLEET);
         assertState("applied", "");
+    }
+
+    @Test
+    void anExpiredReportIsNoSuccess() throws IOException {
+        active(MEMBER, 5, report(Level.OK, "member 1 has a leader", -1));
+        assertState("failed", "has stopped reporting");
+    }
+
+    @Test
+    void aFrozenProcessFailsBeforeItsReportExpires() throws IOException {
+        active(MEMBER, 5, HEALTHY + "\nMainPID=7");
+        active(FLEET, 60, "MainPID=7");
+        write("proc/7/status", "Name:\tetcd\nState:\tS (sleeping)\n");
+        assertState("applied", "");
+        write("proc/7/status", "Name:\tetcd\nState:\tT (stopped)\n");
+        assertState("failed", MEMBER + " is frozen");
+        assertState("failed", FLEET + " is frozen");
+    }
+
+    @Test
+    void warningsDoNotChangeTheState() throws IOException {
+        active(MEMBER, 5, report(Level.OK, "member 1 has a leader", 3600, "open port", "lost\ntoken"));
+        assertEquals(
+                List.of("warning    open port", "warning    lost token"),
+                assertState("applied", "").lines().subList(1, 3));
+    }
+
+    @Test
+    void namesWhyTheMemberWasRefused() throws IOException {
+        write("run/muster-member/removed", "");
+        assertState("failed", "as on a cloned machine");
+        write("run/muster-member/removed", MemberRefusal.statusText("the name is taken") + "\n");
+        assertState("failed", "stays stopped: the name is taken; see journalctl");
+    }
+
+    private static String report(Level level, String text, int validSeconds, String... warnings) {
+        return "StatusText="
+                + new ServerReport(
+                                new ServiceCondition(level, text),
+                                List.of(warnings),
+                                ServerReport.uptime().plusSeconds(validSeconds))
+                        .line();
     }
 
     private void active(String unit, int seconds, String more) {

@@ -11,6 +11,7 @@ import io.muster.keyspace.server.bootstrap.PublicationSlot;
 import io.muster.keyspace.server.bootstrap.PublicationSlot.Failed;
 import io.muster.keyspace.server.bootstrap.PublicationSlot.Kind;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
@@ -43,6 +44,11 @@ final class AddressPublisher implements AutoCloseable {
     // The service may have been reset, or restored from a copy.
     private static final Duration RECHECK = Duration.ofMinutes(5);
 
+    private static final String REMEDY =
+            "if one cluster is a restored copy of the other, stop the copy, and start it only without the token. Otherwise"
+                    + " correct the discovery flags or, if the token is this cluster's, have the service's administrator reset its key "
+                    + PublishedCluster.NAME;
+
     private final ServerConfig config;
     private final Member member;
     private final ClientTls toPeers;
@@ -50,6 +56,7 @@ final class AddressPublisher implements AutoCloseable {
 
     // Closing an HTTP client may swallow the interrupt.
     private volatile boolean closed;
+    private volatile @Nullable Problem forbidden;
 
     // Only the thread uses these.
     private Duration retry = FIRST_RETRY;
@@ -64,14 +71,21 @@ final class AddressPublisher implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("discovery-publisher").daemon().unstarted(this::run);
     }
 
-    /// Starts publishing if the flags name a token.
-    static Optional<AddressPublisher> begin(ServerConfig config, Member member, ClientTls toPeers) {
+    /// Present if the flags name a token.
+    static Optional<AddressPublisher> of(ServerConfig config, Member member, ClientTls toPeers) {
         if (!ClusterLookup.hasToken(config)) {
             return Optional.empty();
         }
-        AddressPublisher publisher = new AddressPublisher(config, member, toPeers);
-        publisher.thread.start();
-        return Optional.of(publisher);
+        return Optional.of(new AddressPublisher(config, member, toPeers));
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /// Present from a forbidden publication until the token has this cluster's addresses.
+    Optional<Problem> warning() {
+        return Optional.ofNullable(forbidden);
     }
 
     @Override
@@ -111,6 +125,7 @@ final class AddressPublisher implements AutoCloseable {
         try (PublicationSlot slot = ClusterLookup.slot(config)) {
             publish(slot);
             reported = null;
+            forbidden = null;
             retry = FIRST_RETRY;
             return RECHECK;
         } catch (Failed e) {
@@ -121,6 +136,15 @@ final class AddressPublisher implements AutoCloseable {
     }
 
     private Duration failed(Failed failure) {
+        if (failure.kind() == Kind.FORBIDDEN) {
+            forbidden = new Problem(
+                    false,
+                    "discovery-token",
+                    "",
+                    "this cluster cannot publish at its discovery token, so new machines may not find it: "
+                            + failure.getMessage(),
+                    REMEDY);
+        }
         if (failure.kind() != reported && !closed) {
             reported = failure.kind();
             String line = "discovery: cannot publish the members' addresses at the token: " + failure.getMessage();
@@ -128,12 +152,7 @@ final class AddressPublisher implements AutoCloseable {
                 case OVERTAKEN -> LOG.debug(line);
                 case UNAVAILABLE -> LOG.info("{}; retrying in the background", line);
                 case UNSUPPORTED -> LOG.info("{}; new machines will find only the initial members there", line);
-                case FORBIDDEN ->
-                    LOG.warn(
-                            "{}; correct the discovery flags or, if the token is this cluster's, have the service's"
-                                    + " administrator reset its key {}",
-                            line,
-                            PublishedCluster.NAME);
+                case FORBIDDEN -> LOG.warn("{}; {}", line, REMEDY);
             }
         }
         Duration longest = failure.kind() == Kind.UNAVAILABLE ? UNAVAILABLE_RETRY_MAX : RECHECK;

@@ -1,10 +1,13 @@
 package io.muster.keyspace.server;
 
 import io.muster.common.net.Deadline;
+import io.muster.common.os.ServerReport;
 import io.muster.common.os.ServiceCondition;
 import io.muster.common.os.ServiceCondition.Level;
 import io.muster.host.process.SystemdNotice;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import java.time.Duration;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /// Keeps the status text of the server's systemd unit current. `node-agent status` reads it there, and so needs no
@@ -18,18 +21,26 @@ final class ConditionReporter {
     // An election, a catch-up or the start of other members looks like a failure for a while.
     private static final Duration GRACE = Duration.ofSeconds(20);
 
+    private static final Duration RENEWAL = Duration.ofSeconds(10);
+    private static final Duration VALIDITY = Duration.ofSeconds(30);
+    // Each of a proxy's requests to the members may time out.
+    private static final Duration PROXY_VALIDITY = Duration.ofMinutes(2);
+
     private ConditionReporter() {}
 
     /// Reports until the process ends. Call it before the notice of readiness, so that a ready unit has a text.
     static void start(RunningServer server) {
         if (SystemdNotice.isHeard()) {
-            SystemdNotice.status(new ServiceCondition(Level.WAITING, "the server has just started").line());
+            SystemdNotice.status(
+                    dated(server, new ServiceCondition(Level.WAITING, "the server has just started"), List.of())
+                            .line());
             Thread.ofPlatform().name("condition").daemon().start(() -> report(server));
         }
     }
 
     private static void report(RunningServer server) {
         String last = "";
+        Deadline renewal = Deadline.in(RENEWAL);
         Deadline grace = Deadline.in(GRACE);
         try {
             while (true) {
@@ -39,14 +50,32 @@ final class ConditionReporter {
                 } else if (!grace.hasPassed()) {
                     condition = new ServiceCondition(Level.WAITING, condition.text());
                 }
-                if (!condition.line().equals(last)) {
-                    last = condition.line();
-                    SystemdNotice.status(last);
+                List<String> warnings = warningsOf(server);
+                String content = condition.line() + warnings;
+                if (!content.equals(last) || renewal.hasPassed()) {
+                    last = content;
+                    renewal = Deadline.in(RENEWAL);
+                    SystemdNotice.status(dated(server, condition, warnings).line());
                 }
                 Thread.sleep(server instanceof KeyspaceServer ? INTERVAL : PROXY_INTERVAL);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    private static ServerReport dated(RunningServer server, ServiceCondition condition, List<String> warnings) {
+        return new ServerReport(
+                condition,
+                warnings,
+                ServerReport.uptime().plus(server instanceof KeyspaceServer ? VALIDITY : PROXY_VALIDITY));
+    }
+
+    private static List<String> warningsOf(RunningServer server) {
+        try {
+            return server.warnings().stream().map(Problem::line).toList();
+        } catch (RuntimeException e) {
+            return List.of("the server cannot check its setup: " + e);
         }
     }
 

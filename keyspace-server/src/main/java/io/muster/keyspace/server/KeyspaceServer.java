@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
 import io.muster.common.tls.TlsFiles;
@@ -16,6 +17,7 @@ import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
 import io.muster.member.MemberView;
 import io.muster.member.cluster.Membership;
@@ -122,6 +124,14 @@ public final class KeyspaceServer implements RunningServer {
                 ? new MemberCondition(config, current.member()).get()
                 : new ServiceCondition(
                         ServiceCondition.Level.WAITING, "the member is stopping, or waits for its repair");
+    }
+
+    @Override
+    public synchronized List<Problem> warnings() {
+        return current.services()
+                .filter(_ -> serving)
+                .map(services -> services.vitals().warnings())
+                .orElse(List.of());
     }
 
     @Override
@@ -282,6 +292,9 @@ public final class KeyspaceServer implements RunningServer {
         } catch (StartFailure failure) {
             LeveledLogs.logFatal("KeyspaceServer", String.valueOf(failure.getMessage()));
             stderr.println(failure.getMessage());
+            if (failure.exitCode() == OwnRemoval.EXIT_STATUS) {
+                SystemdNotice.status(MemberRefusal.statusText(String.valueOf(failure.getMessage())));
+            }
             return failure.exitCode();
         }
     }

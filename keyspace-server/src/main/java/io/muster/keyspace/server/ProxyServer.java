@@ -19,6 +19,7 @@ import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.proxy.MemberPoller;
 import io.muster.keyspace.server.proxy.ProxyPort;
 import io.muster.keyspace.server.proxy.RotationFollower;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
@@ -97,6 +98,8 @@ public final class ProxyServer implements RunningServer {
         LOG.info(
                 "proxy: listening for client requests on {}", config.addresses().listenClients());
         warning(config).ifPresent(LOG::warn);
+        port.report(new OpenPorts(config, tls)::ofProxy);
+        port.warnings().forEach(found -> LOG.warn("{}", found.line()));
         return new ProxyServer(
                 config,
                 port,
@@ -133,6 +136,11 @@ public final class ProxyServer implements RunningServer {
     @Override
     public ServiceCondition condition() throws InterruptedException {
         return condition.get();
+    }
+
+    @Override
+    public List<Problem> warnings() {
+        return port.warnings();
     }
 
     @Override

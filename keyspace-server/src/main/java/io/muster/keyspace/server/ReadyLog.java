@@ -4,9 +4,11 @@ import io.muster.host.loop.Scheduler;
 import io.muster.host.process.LogFields;
 import io.muster.http.server.ServerUrl;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Member;
 import io.muster.mvcc.api.Result;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -21,14 +23,21 @@ final class ReadyLog {
     private final ServerConfig config;
     private final Scheduler scheduler;
     private final Supplier<CompletableFuture<Void>> v3Loaded;
+    private final Supplier<List<Problem>> warnings;
     private volatile boolean closed;
 
     /// @param v3Loaded see [io.muster.api.v2.ClientApi#v3Loaded]
-    ReadyLog(Member member, ServerConfig config, Scheduler scheduler, Supplier<CompletableFuture<Void>> v3Loaded) {
+    ReadyLog(
+            Member member,
+            ServerConfig config,
+            Scheduler scheduler,
+            Supplier<CompletableFuture<Void>> v3Loaded,
+            Supplier<List<Problem>> warnings) {
         this.member = member;
         this.config = config;
         this.scheduler = scheduler;
         this.v3Loaded = v3Loaded;
+        this.warnings = warnings;
     }
 
     /// Returns at once, and logs when a quorum has confirmed that the member is up to date.
@@ -71,6 +80,8 @@ final class ReadyLog {
         if (closed) {
             return;
         }
+        // Only now does the member know whether authentication is enabled.
+        warnings.get().forEach(warning -> LOG.warn("{}", warning.line()));
         LOG.info("ready to serve client requests");
         if (config.v3().enabled()) {
             LOG.info(

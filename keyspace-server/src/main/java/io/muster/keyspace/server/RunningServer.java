@@ -8,6 +8,7 @@ import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
 import io.muster.keyspace.server.proxy.ClusterFile;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Machine;
 import io.muster.member.WrittenState;
 import io.muster.member.cluster.Membership;
@@ -34,6 +35,9 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
 
     /// Whether it does its part in the cluster. A proxy asks the members, which can take seconds.
     ServiceCondition condition() throws InterruptedException;
+
+    /// What it knows to be wrong with its setup, although it works.
+    List<Problem> warnings();
 
     /// Waits until this server is closed.
     void awaitStop() throws InterruptedException;

@@ -48,6 +48,7 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             ClientApi api,
             Optional<MonitoringPort> monitoring,
             ReadyLog ready,
+            VitalsSource vitals,
             Optional<MachineHeartbeat> heartbeat,
             Optional<AddressPublisher> publisher,
             Optional<SecretUpkeep> secret) {
@@ -101,7 +102,9 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         V3Policy policy = V3Guard.policy(config, origin, member, launch.mode());
         V3Runtime v3 =
                 new V3Runtime(member, config.v3(), policy, launch.machine().scheduler(), meters);
-        member.report(new VitalsSource(config, member, tls, policy));
+        Optional<AddressPublisher> publisher = AddressPublisher.of(config, member, tls.toPeers());
+        var vitals = new VitalsSource(config, member, tls, policy, () -> publisher.flatMap(AddressPublisher::warning));
+        member.report(vitals);
         new CertificateMeters(tls::expiries).bindTo(meters);
         Optional<SecretUpkeep> secret = SecretUpkeep.begin(
                 config, tls, () -> member.cluster().revocations().generations(), member::hasCaughtUp);
@@ -143,8 +146,9 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
         var _ = member.v3InUse().thenCompose(_ -> api.v3Loaded());
         // The caller reports the start to systemd.
         api.v3Loaded().join();
-        ReadyLog ready = new ReadyLog(member, config, launch.machine().scheduler(), api::v3Loaded);
+        ReadyLog ready = new ReadyLog(member, config, launch.machine().scheduler(), api::v3Loaded, vitals::warnings);
         ready.logWhenReady();
+        publisher.ifPresent(AddressPublisher::start);
         return new ServingMember(
                 member,
                 Optional.of(new Services(
@@ -152,11 +156,12 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                         api,
                         monitoring,
                         ready,
+                        vitals,
                         MachineHeartbeat.begin(
                                 config.source(),
                                 config.name(),
                                 config.peerUrls().getFirst()),
-                        AddressPublisher.begin(config, member, tls.toPeers()),
+                        publisher,
                         secret)));
     }
 

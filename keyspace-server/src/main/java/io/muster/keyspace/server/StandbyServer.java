@@ -10,6 +10,7 @@ import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.join.PlaceSearch;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.v04.MachineStandby;
+import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.Machine;
 import java.io.IOException;
 import java.util.List;
@@ -97,6 +98,11 @@ public final class StandbyServer implements RunningServer {
             server = current;
         }
         return server.condition();
+    }
+
+    @Override
+    public synchronized List<Problem> warnings() {
+        return current.warnings();
     }
 
     @Override

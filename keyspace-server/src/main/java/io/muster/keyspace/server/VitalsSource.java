@@ -6,6 +6,8 @@ import io.muster.host.process.OffsetClock;
 import io.muster.keyspace.access.Access;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.member.Member;
 import io.muster.member.MemberStores;
 import io.muster.member.peer.Vitals;
@@ -15,10 +17,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Collects this member's [Vitals].
-record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Policy policy)
+///
+/// @param tokenWarning why the member may not publish at its discovery token
+record VitalsSource(
+        ServerConfig config,
+        Member member,
+        ServerTlsSetup tls,
+        V3Policy policy,
+        Supplier<Optional<Problem>> tokenWarning)
         implements Supplier<Vitals> {
     private static final String FLEET_UNIT = "/_coreos.com/fleet/job/any.service/object";
 
@@ -40,7 +51,7 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
 
     @Override
     public Vitals get() {
-        V3Facts v3 = member.v3InUse().isDone() ? V3FactsReader.read(member) : new V3Facts(0, List.of(), false);
+        V3Facts v3 = v3Facts();
         Path wal = Objects.requireNonNullElse(config.data().walDir(), config.dataDir());
         return new Vitals(
                 OffsetClock.ofProcess().millis(),
@@ -60,7 +71,25 @@ record VitalsSource(ServerConfig config, Member member, ServerTlsSetup tls, V3Po
                 openApis(v3),
                 new V2Switch(member, policy.emulation()).outlastsV3Auth(),
                 member.targetSize(),
-                new OpenPorts(config, tls).ofMember());
+                ownWarnings());
+    }
+
+    /// All warnings, for the log and `node-agent status`. That about v2 stands for both APIs.
+    List<Problem> warnings() {
+        return Stream.concat(
+                        openApis(v3Facts()).stream().limit(1).map(api -> (api.equals("v2") ? Exposure.V2 : Exposure.V3)
+                                .warning()),
+                        ownWarnings().stream())
+                .toList();
+    }
+
+    private List<Problem> ownWarnings() {
+        return Stream.concat(new OpenPorts(config, tls).ofMember().stream(), tokenWarning.get().stream())
+                .toList();
+    }
+
+    private V3Facts v3Facts() {
+        return member.v3InUse().isDone() ? V3FactsReader.read(member) : new V3Facts(0, List.of(), false);
     }
 
     private List<String> openApis(V3Facts v3) {

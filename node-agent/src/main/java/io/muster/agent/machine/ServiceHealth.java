@@ -1,18 +1,23 @@
 package io.muster.agent.machine;
 
+import io.muster.common.os.MemberRefusal;
+import io.muster.common.os.ServerReport;
 import io.muster.common.os.ServiceCondition;
 import io.muster.storage.RemovalMark;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// What the member and fleetd report about their part in the cluster, whether or not the user-data starts them. An
 /// active unit does not show that.
 public final class ServiceHealth {
-    // Written by member-stopped.sh.
-    private static final String MEMBER_REFUSED = "/run/muster-member/removed";
+    /// Begins a note that is no cause of the machine's state.
+    public static final String WARNING = "warning: ";
 
     // Written by fleetd, after systemd has reported its start.
     private static final String FLEET_CONDITION = "/run/fleet/condition";
@@ -50,13 +55,43 @@ public final class ServiceHealth {
             }
             if (state.isActive() && state.isRunning() && !state.isAlias()) {
                 runs = true;
-                checks.add(reported(state.statusText())
-                        .orElseGet(() -> new Health.Noted(
-                                unit + " does not report whether it has a leader; check with etcdctl doctor")));
+                checks.addAll(frozen(unit, state).map(List::of).orElseGet(() -> ofServer(unit, state)));
             }
         }
         if (!runs) {
             removal().ifPresent(checks::add);
+        }
+    }
+
+    private static List<Health> ofServer(String unit, UnitState state) {
+        Optional<ServerReport> report = ServerReport.parse(state.statusText());
+        if (report.isEmpty()) {
+            return List.of(
+                    new Health.Noted(unit + " does not report whether it has a leader; check with etcdctl doctor"));
+        }
+        if (report.get().hasExpired()) {
+            return List.of(new Health.Bad(
+                    "%s has stopped reporting, so it hangs or is frozen; see journalctl -u %<s, and restart it"
+                            .formatted(unit)));
+        }
+        return Stream.concat(
+                        Stream.of(of(report.get().condition())),
+                        report.get().warnings().stream().<Health>map(text -> new Health.Noted(WARNING + text)))
+                .toList();
+    }
+
+    // systemd shows a process as running after SIGSTOP.
+    private Optional<Health> frozen(String unit, UnitState state) {
+        try {
+            String status =
+                    Files.readString(root.resolve("/proc/" + state.mainPid() + "/status"), StandardCharsets.ISO_8859_1);
+            return status.contains("\nState:\tT")
+                    ? Optional.of(new Health.Bad(
+                            "%s is frozen by a signal; run systemctl kill --signal=CONT %<s".formatted(unit)))
+                    : Optional.empty();
+        } catch (IOException e) {
+            // the process has just ended
+            return Optional.empty();
         }
     }
 
@@ -67,10 +102,10 @@ public final class ServiceHealth {
                     new Health.Bad(
                             "the member was removed from its cluster; to rejoin, run node-agent join, or to stay out, node-agent leave"));
         }
-        return root.read(MEMBER_REFUSED).isPresent() && service.hasEnded()
-                ? Optional.of(new Health.Bad(
-                        "the member was removed from its cluster, or a running member has its name, peer URL or data, as on a cloned machine; see journalctl -u "
-                                + service.name()))
+        Optional<String> refusal = root.read(MemberRefusal.FILE);
+        return refusal.isPresent() && service.hasEnded()
+                ? Optional.of(
+                        new Health.Bad(MemberRefusal.describe(refusal.get()) + "; see journalctl -u " + service.name()))
                 : Optional.empty();
     }
 
@@ -92,7 +127,9 @@ public final class ServiceHealth {
         if (!state.isActive()) {
             return;
         }
-        Optional<Health> reported = root.read(FLEET_CONDITION).flatMap(ServiceHealth::reported);
+        frozen(FleetDrain.SERVICE, state).ifPresent(checks::add);
+        Optional<Health> reported =
+                root.read(FLEET_CONDITION).flatMap(ServiceCondition::parse).map(ServiceHealth::of);
         if (reported.isPresent()) {
             checks.add(reported.get());
         } else if (state.activeFor().compareTo(FLEET_START) < 0) {
@@ -100,12 +137,12 @@ public final class ServiceHealth {
         }
     }
 
-    private static Optional<Health> reported(String line) {
-        return ServiceCondition.parse(line.strip()).map(condition -> switch (condition.level()) {
+    private static Health of(ServiceCondition condition) {
+        return switch (condition.level()) {
             case OK -> new Health.Good();
             case NOTE -> new Health.Noted(condition.text());
             case WAITING -> new Health.Waiting(condition.text());
             case FAILED -> new Health.Bad(condition.text());
-        });
+        };
     }
 }

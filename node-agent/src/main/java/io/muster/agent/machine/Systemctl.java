@@ -21,7 +21,8 @@ final class Systemctl {
 
     UnitState state(String unit) throws IOException, StepFailed {
         Map<String, String> properties = properties(
-                "LoadState,ActiveState,SubState,Result,Job,NRestarts,ActiveEnterTimestampMonotonic,StatusText", unit);
+                "LoadState,ActiveState,SubState,Result,Job,NRestarts,ActiveEnterTimestampMonotonic,StatusText,MainPID",
+                unit);
         long activeSince = number(properties.getOrDefault("ActiveEnterTimestampMonotonic", ""));
         return new UnitState(
                 properties.getOrDefault("LoadState", ""),
@@ -32,7 +33,8 @@ final class Systemctl {
                 number(properties.getOrDefault("NRestarts", "")),
                 // On Linux, System.nanoTime reads systemd's monotonic clock.
                 activeSince == 0 ? Duration.ZERO : Duration.ofNanos(System.nanoTime() - activeSince * 1000),
-                properties.getOrDefault("StatusText", ""));
+                properties.getOrDefault("StatusText", ""),
+                number(properties.getOrDefault("MainPID", "")));
     }
 
     private static long number(String text) {

@@ -11,6 +11,7 @@ import java.time.Duration;
 /// @param restarts how often systemd has restarted it since it was last started on request
 /// @param activeFor the time since it last became active
 /// @param statusText what its program has last told systemd
+/// @param mainPid 0 without a main process
 record UnitState(
         String load,
         String active,
@@ -19,7 +20,8 @@ record UnitState(
         boolean hasJob,
         long restarts,
         Duration activeFor,
-        String statusText) {
+        String statusText,
+        long mainPid) {
     boolean isUp() {
         return isActive() || active.equals("activating");
     }

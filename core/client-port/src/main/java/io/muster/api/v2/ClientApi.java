@@ -219,8 +219,10 @@ public final class ClientApi implements AutoCloseable {
         }
         new MembersApi(member, syntax, emulation, clock).addTo(routes);
         var membership = new MessageRoutes(routes, () -> v2.isOpen() || servesV3.getAsBoolean());
+        var namesakes = new RefusedNamesakes();
         new JoinApi(
                         member,
+                        namesakes,
                         secret.filter(given -> !given.transition()).isPresent()
                                 ? Audience.SECRET_HOLDERS
                                 : Audience.ADMIN)
@@ -228,7 +230,7 @@ public final class ClientApi implements AutoCloseable {
         new LeaveApi(member).addTo(membership);
         secret.ifPresent(given -> new RotationApi(member, given.file()).addTo(new MessageRoutes(routes, () -> true)));
         secret.ifPresent(given -> new CertificateApi(member, given, closeRevoked).addTo(membership));
-        new DoctorApi(member).addTo(routes);
+        new DoctorApi(member, namesakes).addTo(routes);
         new SnapshotApi(member, origin).addTo(routes);
         new AuthApi(member, passwords).addTo(routes);
         if (dialect.hasFirstPaths()) {

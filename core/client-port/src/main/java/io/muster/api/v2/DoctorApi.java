@@ -7,13 +7,16 @@ import io.muster.member.MemberStores;
 import io.muster.member.doctor.Examination;
 import io.muster.member.doctor.Examiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /// The route of `etcdctl doctor`. Like `/metrics`, it needs no user, and shows no keys.
 final class DoctorApi {
     private final MemberStores member;
     private final Examiner examiner;
+    private final RefusedNamesakes namesakes;
 
-    DoctorApi(MemberStores member) {
+    DoctorApi(MemberStores member, RefusedNamesakes namesakes) {
+        this.namesakes = namesakes;
         this.member = member;
         this.examiner = new Examiner(member);
     }
@@ -40,6 +43,7 @@ final class DoctorApi {
                 member.members().stream()
                         .flatMap(each -> each.clientUrls().stream())
                         .toList(),
-                examination.findings());
+                Stream.concat(examination.findings().stream(), namesakes.findings(member.members()).stream())
+                        .toList());
     }
 }

@@ -29,7 +29,7 @@ import java.util.function.Function;
 /// No join can cost the quorum: a replaced member is unreachable, and a new one has no vote until it has caught up.
 ///
 /// @param admissions proposes an admission on behalf of the caller
-record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admissions) {
+record JoinAdmission(MemberView member, RefusedNamesakes namesakes, Function<Admission, CommandOutcome> admissions) {
 
     private record Planned(JoinPlan plan, Admission admission) {}
 
@@ -66,6 +66,7 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
         JoinRules rules = member.joinRules();
         for (MemberInfo match : rules.matching(applicant)) {
             if (isLive(match, members)) {
+                namesakes.add(candidate, match);
                 throw new Denial(
                         409,
                         "member " + match.hexId() + " at " + String.join(",", match.peerUrls())
@@ -77,6 +78,7 @@ record JoinAdmission(MemberView member, Function<Admission, CommandOutcome> admi
                                 + ", or stop that member if this one is to replace it");
             }
         }
+        namesakes.remove(candidate);
         return switch (offer.apply(rules)) {
             case JoinOffer.Open(Admission admission, long suspect) ->
                 new Planned(new JoinPlan(member.clusterId(), member.history(), suspect, members), admission);

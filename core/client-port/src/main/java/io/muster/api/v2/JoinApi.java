@@ -10,7 +10,7 @@ import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.JoinProtocol.JoinOrder;
 
 /// The routes of [JoinProtocol]. They need the same permission as `/v2/members`, or the cluster secret if there is one.
-record JoinApi(MemberView member, Audience audience) {
+record JoinApi(MemberView member, RefusedNamesakes namesakes, Audience audience) {
     private static final String COMMAND = "etcd --join";
 
     void addTo(MessageRoutes routes) {
@@ -26,7 +26,7 @@ record JoinApi(MemberView member, Audience audience) {
 
     private JoinAdmission admission(Exchange exchange) {
         var admin = new AdminChange(member, exchange);
-        return new JoinAdmission(
-                member, admitted -> admin.propose(() -> member.admit(admitted)).join());
+        return new JoinAdmission(member, namesakes, admitted -> admin.propose(() -> member.admit(admitted))
+                .join());
     }
 }

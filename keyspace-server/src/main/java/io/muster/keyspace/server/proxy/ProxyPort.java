@@ -19,7 +19,11 @@ import io.muster.http.server.PortUsage;
 import io.muster.http.server.Routes;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.wire.Diagnosis;
+import io.muster.keyspace.wire.Diagnosis.Problem;
+import io.muster.keyspace.wire.Exposure;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The client port of a proxy, on any number of addresses.
 public final class ProxyPort implements AutoCloseable {
@@ -32,6 +36,7 @@ public final class ProxyPort implements AutoCloseable {
     private final Forwarder forwarder;
     private final GrpcRejection grpc;
     private final Javalin javalin;
+    private volatile Supplier<List<Problem>> warnings = List::of;
 
     private ProxyPort(
             List<HttpServerSetup.Listener> sockets,
@@ -77,6 +82,15 @@ public final class ProxyPort implements AutoCloseable {
         return port;
     }
 
+    /// Sets the source of the proxy's [Exposure]s, which `etcdctl doctor` reads from this port.
+    public void report(Supplier<List<Problem>> source) {
+        warnings = source;
+    }
+
+    public List<Problem> warnings() {
+        return warnings.get();
+    }
+
     /// Stops accepting clients, ends open requests and releases the ports.
     @Override
     public void close() {
@@ -99,6 +113,8 @@ public final class ProxyPort implements AutoCloseable {
 
     private void showEndpoints(Context context, ProxySettings settings) {
         context.header(Diagnosis.PROXY_HEADER, settings.fallback() ? Diagnosis.FALLBACK : "configured");
+        context.header(
+                Exposure.PROXY_HEADER, warnings().stream().map(Problem::check).collect(Collectors.joining(",")));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         ArrayNode urls = json.putArray("endpoints");
         endpoints.available().forEach(urls::add);
