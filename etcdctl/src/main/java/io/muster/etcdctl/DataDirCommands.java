@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
 import io.muster.common.os.Reason;
+import io.muster.keyspace.membership.Revocations;
 import io.muster.keyspace.store.RestoredIndex;
 import io.muster.keyspace.store.StoreImage;
 import io.muster.keyspace.wire.SnapshotFile;
@@ -97,6 +98,7 @@ final class DataDirCommands {
                 NewCluster.prepareReplacement(to.data());
             }
             begin(cluster, to, file.image(), file.v3().orElse(null), bump);
+            warnOfRevocations(cluster, file.image());
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -121,6 +123,7 @@ final class DataDirCommands {
             } else {
                 file.readV3(to.data(), v3 -> begin(cluster, to, v2, v3, bump));
             }
+            warnOfRevocations(cluster, v2);
             return ExitCode.OK;
         } catch (UnusableDataDir | IOException | UncheckedIOException e) {
             throw fault(e);
@@ -130,6 +133,16 @@ final class DataDirCommands {
     /// Reports the v3 data that a copy of the directory lacks.
     void warnOfV3(Backup backup) {
         backup.v3Warning().ifPresent(warning -> terminal.printError("Warning: " + warning));
+    }
+
+    // A snapshot from before the first revocation does not show whether its cluster has a secret.
+    private void warnOfRevocations(NewCluster cluster, StoreImage image) {
+        if (!image.cluster().revocations().equals(Revocations.NONE)
+                || cluster.self().peerUrls().stream().anyMatch(url -> url.startsWith("https:"))) {
+            terminal.printError(
+                    "Warning: if the cluster has a secret, certificates that were revoked after this snapshot"
+                            + " are valid again; repeat etcdctl cert revoke for their names");
+        }
     }
 
     private void begin(NewCluster cluster, DataDirPaths to, StoreImage image, @Nullable V3Dump v3, OptionalLong bump)

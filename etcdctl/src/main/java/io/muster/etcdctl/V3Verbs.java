@@ -27,6 +27,7 @@ final class V3Verbs {
         commands.add(SnapshotVerbs.group(terminal));
         commands.add(MigrateVerb.command());
         commands.add(SecretVerbs.group());
+        commands.add(CertVerbs.group());
         commands.add(doctor(terminal));
         commands.add(offline(RecoveryVerbs.RECOVER, run -> {
             run.expect(0, 0, "recover takes no arguments");

@@ -8,6 +8,7 @@ import io.muster.client.ExitCode;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
+import io.muster.common.tls.TlsFiles;
 import io.muster.grpc.client.EtcdAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +178,7 @@ public final class V3Options {
                 (request, endpoint) -> debug("cURL Command: " + request.asCurl(endpoint)));
     }
 
-    Endpoint endpoint(String url) throws CommandFailure {
+    public Endpoint endpoint(String url) throws CommandFailure {
         boolean secure = !line.text(CERT).isEmpty()
                 || !line.text(CA_CERT).isEmpty()
                 || !line.isSet(INSECURE)
@@ -209,6 +210,30 @@ public final class V3Options {
                     line.after(
                             Arguments.everywhere(FLAGS, List.of("--cluster-secret-file=" + SecretOption.MACHINE_FILE))),
                     host);
+        } catch (Arguments.BadFlag e) {
+            throw Invocation.usage(V3Program.describe(e));
+        }
+    }
+
+    /// The options of a command without flags of its own that presents these files, whatever the variables name.
+    public static V3Options presenting(TlsFiles files, Invocation run) throws CommandFailure {
+        List<Flag> replaced = List.of(CERT, KEY, CA_CERT, SecretOption.FLAG, SKIP_VERIFY, USER, PASSWORD, JWT);
+        List<String> words = new ArrayList<>(List.of(
+                "--cert=" + files.certificate(),
+                "--key=" + files.key(),
+                "--cacert=" + files.authorities().getFirst()));
+        try {
+            Arguments typed = V3Program.parse(FLAGS, run.typed());
+            for (Flag flag : FLAGS) {
+                if (replaced.contains(flag) && typed.isGiven(flag)) {
+                    throw Invocation.usage(
+                            "this command connects with " + files.certificate() + "; omit --" + flag.name());
+                }
+                if (!replaced.contains(flag) && run.line().isGiven(flag)) {
+                    words.add("--" + flag.name() + "=" + run.line().text(flag));
+                }
+            }
+            return new V3Options(Arguments.everywhere(FLAGS, words), run.host());
         } catch (Arguments.BadFlag e) {
             throw Invocation.usage(V3Program.describe(e));
         }

@@ -4,6 +4,8 @@ import io.muster.api.v2.MessageRoutes.Denial;
 import io.muster.common.admission.Audience;
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.Rotation;
+import io.muster.common.secret.RotationFile;
 import io.muster.common.secret.SecretRing;
 import io.muster.common.secret.SecretSettings;
 import io.muster.common.tls.CertificateTemplate;
@@ -34,7 +36,6 @@ import java.security.spec.X509EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
-import java.util.List;
 import javax.crypto.KeyAgreement;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -77,8 +78,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
 
     private IssueTerms terms(String name) throws Denial {
         long generation = current().generation(name);
-        SecretRing ring = secret.file().current();
-        return new IssueTerms(generation, newest(ring), cas(ring), controlsFleet(name));
+        return new IssueTerms(generation, new RotationFile(secret.file()).state(), controlsFleet(name));
     }
 
     private boolean controlsFleet(String name) {
@@ -154,8 +154,11 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
         Duration lifetime = Duration.between(from, until).minus(DerivedCa.BACKDATING);
         X509Certificate renewed = ca.issue(new CertifiedClient.User(user.name(), generation), key, now, lifetime);
         LOG.info("renewed {} until {}", subject, renewed.getNotAfter().toInstant());
+        Rotation rotation = new RotationFile(secret.file()).state();
         return new RenewedCertificate(
-                Pem.text(renewed), cas(ring), !ca.fingerprint().equals(newest(ring)));
+                Pem.text(renewed),
+                ring.trusted(DerivedCa.Port.CLIENT).stream().map(Pem::text).toList(),
+                rotation.underWay() && rotation.from().equals(ca.fingerprint()));
     }
 
     private static PublicKey publicKey(String base64) throws Denial {
@@ -174,13 +177,5 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
         } catch (GeneralSecurityException | RuntimeException _) {
             throw new Denial(400, "the public key is not a valid P-256 key; use etcdctl cert renew");
         }
-    }
-
-    private static String newest(SecretRing ring) {
-        return ring.fingerprints().getLast();
-    }
-
-    private static List<String> cas(SecretRing ring) {
-        return ring.trusted(DerivedCa.Port.CLIENT).stream().map(Pem::text).toList();
     }
 }

@@ -1,6 +1,7 @@
 package io.muster.member.cluster;
 
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.Rotation;
 import io.muster.keyspace.membership.MemberInfo;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +44,9 @@ public final class CertificateProtocol {
 
     /// What a new certificate for a name needs.
     ///
-    /// @param issuer the fingerprint of the secret that must sign it: during a rotation, the new one
-    /// @param cas the client CAs, in PEM
+    /// @param secrets the member's secrets
     /// @param controlsFleet whether fleet runs, and this client could write its keys
-    public record IssueTerms(long generation, String issuer, List<String> cas, boolean controlsFleet) {}
+    public record IssueTerms(long generation, Rotation secrets, boolean controlsFleet) {}
 
     /// A member's confirmation that it serves no certificate of a name below this generation.
     public record Enforced(long memberId, long generation, List<MemberInfo> members) {}

@@ -1,0 +1,115 @@
+package io.muster.etcdctl;
+
+import io.muster.client.CommandFailure;
+import io.muster.client.ExitCode;
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.flags.Durations;
+import io.muster.common.flags.Flag;
+import io.muster.common.os.Reason;
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.Rotation;
+import io.muster.common.secret.SecretFile;
+import io.muster.common.secret.SecretRing;
+import io.muster.common.tls.TlsIdentity;
+import io.muster.common.tls.UnusableTls;
+import io.muster.etcdctl.v3.GoText;
+import io.muster.etcdctl.v3.HolderClient;
+import io.muster.etcdctl.v3.Invocation;
+import io.muster.member.cluster.CertificateProtocol;
+import io.muster.member.cluster.CertificateProtocol.CertificateName;
+import io.muster.member.cluster.CertificateProtocol.IssueTerms;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/// `cert issue`. It signs locally, but a member must tell the name's generation.
+final class CertIssue {
+
+    private static final Flag OUT = Flag.text("out", "directory for the files; created if missing");
+    private static final Flag TTL =
+            Flag.text("ttl", "lifetime, from 1m to 3650d").withDefault("90d");
+    private static final Flag PKCS12 = Flag.toggle(
+            "pkcs12",
+            "write ca.pem and client.p12 for a browser; asks for a password, or reads it from standard input");
+
+    static final List<Flag> FLAGS = List.of(OUT, TTL, PKCS12);
+
+    private CertIssue() {}
+
+    static ExitCode run(Invocation run) throws CommandFailure {
+        CertificateName client = CertVerbs.name(run);
+        String out = run.line().text(OUT);
+        if (out.isEmpty()) {
+            throw Invocation.usage("cert issue needs a directory for the files; give --out");
+        }
+        Duration lifetime = lifetime(run.line().text(TTL));
+        HolderClient holder = HolderClient.open(run);
+        String password = run.line().isSet(PKCS12) ? password(run) : null;
+        IssueTerms terms = CertVerbs.post(holder, CertificateProtocol.TERMS, client, IssueTerms.class);
+        TlsIdentity identity = newestFirst(holder.secret(), terms.secrets())
+                .issue(new CertifiedClient.User(client.name(), terms.generation()), Instant.now(), lifetime);
+        try (var directory = CertDirectory.open(Files.createDirectories(Path.of(out)))) {
+            directory.requireFreeFor(client.name());
+            if (password == null) {
+                directory.write(identity);
+            } else {
+                directory.writePkcs12(identity, client.name(), password.toCharArray());
+            }
+        } catch (IOException | UnusableTls | GeneralSecurityException e) {
+            throw CertVerbs.failure("cannot write to " + out + ": " + Reason.of(e) + "; choose another --out");
+        }
+        run.host()
+                .out()
+                .print("Issued a certificate for " + client.name() + " in " + out + ", valid until "
+                        + identity.certificate().getNotAfter().toInstant() + "\n");
+        if (terms.secrets().stage() == Rotation.Stage.MANUAL) {
+            run.host()
+                    .printError("Warning: it is signed by the second line of the members' secret file ("
+                            + terms.secrets().to()
+                            + "); if that is the old secret, issue it again after dropping that line");
+        }
+        if (terms.controlsFleet()) {
+            run.host()
+                    .printError("Warning: " + client.name()
+                            + " can run fleet units as root on every machine; to prevent that, enable v2 authentication"
+                            + " and deny this user and the guest role write access to /_coreos.com/fleet");
+        }
+        return ExitCode.OK;
+    }
+
+    private static Duration lifetime(String text) throws CommandFailure {
+        return Durations.parse(text, Duration.ofDays(3650))
+                .filter(given -> given.toMinutes() >= 1)
+                .orElseThrow(() -> Invocation.usage(
+                        "invalid --ttl " + GoText.quote(text) + "; use a duration from 1m to 3650d, such as 90d"));
+    }
+
+    // Programs disagree on the encoding of other characters.
+    private static String password(Invocation run) throws CommandFailure {
+        String password = run.host().secret("Password for " + CertDirectory.PKCS12_FILE + ": ");
+        if (!password.matches("[ -~]+")) {
+            throw Invocation.usage(
+                    "--pkcs12 needs a password of printable ASCII characters; type it, or pass it on standard input");
+        }
+        return password;
+    }
+
+    // The new secret signs, so that the certificate outlasts a rotation.
+    private static SecretRing newestFirst(SecretFile file, Rotation members) throws CommandFailure {
+        List<ClusterSecret> secrets = new ArrayList<>();
+        for (String fingerprint : members.fingerprints()) {
+            ClusterSecret secret = file.current()
+                    .find(fingerprint)
+                    .orElseThrow(() -> CertVerbs.failure("the members are rotating their secret, and " + file.path()
+                            + " lacks the one with fingerprint " + fingerprint
+                            + "; use a copy of a member's secret file"));
+            secrets.add(fingerprint.equals(members.to()) ? 0 : secrets.size(), secret);
+        }
+        return new SecretRing(secrets);
+    }
+}

@@ -1,0 +1,207 @@
+package io.muster.keyspace.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.tls.CertificateTemplate;
+import io.muster.common.tls.Pem;
+import io.muster.common.tls.TlsIdentity;
+import io.muster.common.tls.UnusableTls;
+import io.muster.keyspace.server.Servers.Place;
+import io.muster.member.cluster.CertificateProtocol;
+import io.muster.member.cluster.CertificateProtocol.CertificateName;
+import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
+import io.muster.member.cluster.CertificateProtocol.RenewalOrder;
+import io.muster.member.cluster.JoinProtocol;
+import io.muster.testing.Eventually;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+class CertificateRoutesTest {
+
+    private static final int NO_ANSWER = 0;
+
+    @TempDir
+    Path root;
+
+    private SecureServers secure;
+    private Place member;
+
+    @BeforeEach
+    void prepare() throws Exception {
+        secure = new SecureServers(root);
+        member = secure.place("member");
+    }
+
+    @AfterEach
+    void stop() {
+        secure.close();
+    }
+
+    @Test
+    void revocationEndsWatchesAndSessionsAndReplacesTheLocalFiles() throws Exception {
+        secure.startCluster(member);
+        SSLContext copy = secure.localTls(member).files().context();
+        try (SSLSocket first = watch(copy);
+                SSLSocket resumed = watch(copy);
+                SSLSocket other = watch(user("other"))) {
+            assertEquals(
+                    first.getSession().getCreationTime(), resumed.getSession().getCreationTime());
+
+            revoke("root");
+            secure.servers.put(member, "/watched", "news");
+
+            assertFalse(rest(first).contains("news"));
+            assertFalse(rest(resumed).contains("news"));
+            assertTrue(rest(other).contains("news"));
+        }
+        assertEquals(NO_ANSWER, read(copy, member));
+        assertEquals(200, read(secure.localTls(member).files().context(), member));
+    }
+
+    @Test
+    void memberThatMissedARevocationServesOnlyItsOwnMachineUntilItHasCaughtUp() throws Exception {
+        Place late = secure.place("late");
+        List<KeyspaceServer> servers = secure.startCluster(member, secure.place("second"), late);
+        SSLContext revoked = user("app");
+        assertEquals(200, read(revoked, late));
+        servers.getLast().close();
+        secure.awaitWrite(member);
+        revoke("app");
+        servers.get(0).close();
+        servers.get(1).close();
+
+        secure.start(late);
+        assertEquals(NO_ANSWER, read(revoked, late));
+        assertEquals(200, read(secure.localTls(late).files().context(), late));
+
+        secure.start(member);
+        for (Place place : List.of(member, late)) {
+            Eventually.await("a client of " + place.name(), () -> {
+                assertEquals(NO_ANSWER, read(revoked, place));
+                return read(user("other"), place) == 200;
+            });
+            assertEquals(NO_ANSWER, read(revoked, place));
+        }
+    }
+
+    @Test
+    void clientsMayOnlyRenewTheirOwnValidCertificateWithASoundKey() throws Exception {
+        secure.startCluster(member);
+        Place proxy = secure.place("proxy");
+        secure.startProxy(proxy, member);
+        secure.awaitWrite(proxy);
+        byte[] key = CertificateTemplate.newKeys().getPublic().getEncoded();
+        byte[] offCurve = key.clone();
+        offCurve[key.length - 1] ^= 1;
+        byte[] p384 =
+                KeyPairGenerator.getInstance("EC").generateKeyPair().getPublic().getEncoded();
+        SSLContext app = user("app");
+
+        Eventually.await("a renewal through the proxy", () -> status(app, renewal(proxy, key)) == 200);
+        for (byte[] bad : List.of(offCurve, p384, new byte[0])) {
+            assertEquals(400, status(app, renewal(member, bad)));
+        }
+        for (Place place : List.of(member, proxy)) {
+            assertEquals(403, secure.servers.send(renewal(place, key)).statusCode());
+        }
+        for (String path : List.of(
+                CertificateProtocol.GENERATIONS,
+                CertificateProtocol.TERMS,
+                CertificateProtocol.REVOKE,
+                CertificateProtocol.ENFORCE)) {
+            assertEquals(403, status(user("root"), post(member, path, new CertificateName("app"))));
+        }
+
+        // As from a proxy whose client has kept a connection open.
+        TlsIdentity expired = secure.ring.issue(
+                new CertifiedClient.User("app", 0), Instant.now().minusSeconds(120), Duration.ofMinutes(1));
+        HttpRequest forwarded = HttpRequest.newBuilder(renewal(member, key), (_, _) -> true)
+                .header("Client-Cert", ":" + Base64.getEncoder().encodeToString(Pem.der(expired.certificate())) + ":")
+                .build();
+        assertEquals(403, status(secure.issue(new CertifiedClient.Proxy()).context(_ -> {}), forwarded));
+
+        revoke("app");
+        assertNotEquals(200, status(app, renewal(proxy, key)));
+        assertTrue(secure.servers
+                .send(post(member, CertificateProtocol.GENERATIONS, new GenerationsQuery()))
+                .body()
+                .contains("\"app\":"));
+    }
+
+    private void revoke(String name) throws Exception {
+        var response = secure.servers.send(post(member, CertificateProtocol.REVOKE, new CertificateName(name)));
+        assertEquals(200, response.statusCode(), response.body());
+    }
+
+    private SSLContext user(String name) throws UnusableTls {
+        return secure.issue(new CertifiedClient.User(name, 0)).context(_ -> {});
+    }
+
+    private SSLSocket watch(SSLContext tls) throws IOException {
+        var socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", member.client());
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream()
+                .write("GET /v2/keys/watched?wait=true HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n"
+                        .getBytes(StandardCharsets.UTF_8));
+        assertEquals("HTTP/1.1 200", new String(socket.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
+        return socket;
+    }
+
+    private static String rest(SSLSocket socket) throws IOException {
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    private static HttpRequest renewal(Place place, byte[] key) {
+        return post(
+                place,
+                CertificateProtocol.RENEW,
+                new RenewalOrder(Base64.getEncoder().encodeToString(key)));
+    }
+
+    private static HttpRequest post(Place place, String path, Record body) {
+        return HttpRequest.newBuilder(URI.create(place.clientUrl() + path))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(JoinProtocol.write(body)))
+                .build();
+    }
+
+    private static int read(SSLContext tls, Place place) throws InterruptedException {
+        return status(
+                tls,
+                HttpRequest.newBuilder(URI.create(place.clientUrl() + "/v2/keys/"))
+                        .build());
+    }
+
+    private static int status(SSLContext tls, HttpRequest request) throws InterruptedException {
+        try (HttpClient http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(tls)
+                .build()) {
+            return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        } catch (IOException _) {
+            return NO_ANSWER;
+        }
+    }
+}
