@@ -80,6 +80,7 @@ debian() {
     done
     mv "$root/opt/muster/systemd/sysusers.conf" "$root/usr/lib/sysusers.d/muster.conf"
     mv "$root/opt/muster/systemd/tmpfiles.conf" "$root/usr/lib/tmpfiles.d/muster.conf"
+    mv "$root/opt/muster/systemd/tmpfiles-tls.conf" "$root/usr/lib/tmpfiles.d/muster-tls.conf"
     mv "$root/opt/muster/systemd"/*.rules "$root/usr/lib/udev/rules.d/"
     mv "$root/opt/muster/systemd"/* "$root/usr/lib/systemd/system/"
     rmdir "$root/opt/muster/systemd"
@@ -129,6 +130,7 @@ sysext() {
     # no installation script creates the socket's owner, and a socket cannot be ordered after muster-accounts.service
     printf '%s\n' '[Socket]' 'ExecStartPre=systemd-sysusers muster.conf' >"$units/fleet.socket.d/10-accounts.conf"
     install -m 644 "$image/systemd/sysusers.conf" "$usr/lib/sysusers.d/muster.conf"
+    install -D -m 644 "$image/systemd/tmpfiles-tls.conf" "$usr/lib/tmpfiles.d/muster-tls.conf"
     printf '%s\n' ID=_any "ARCHITECTURE=$systemd_architecture" EXTENSION_RELOAD_MANAGER=1 \
         >"$usr/lib/extension-release.d/extension-release.muster"
     date_all "$work/sysext"

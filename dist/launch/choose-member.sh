@@ -61,9 +61,11 @@ is_configured() {
         grep -qiE '^(ETCD_|-)[^=]*(name|dir|urls|addr|discovery|cluster|peers|proxy|config|file)'
 }
 
+config_file() { settings | sed -nE 's/^(ETCD_CONFIG_FILE|--?config-file)=//p' | tail -n 1; }
+
 # A configuration file replaces all other settings.
 data_directory() {
-    config=$(settings | sed -nE 's/^(ETCD_CONFIG_FILE|--?config-file)=//p' | tail -n 1)
+    config=$(config_file)
     if [ -f "$config" ]; then
         tr -d "\"'\r" <"$config" | sed -nE 's/^([^#]*[^-#])?data-dir *: *([^#,}]*[^#,} ]).*/\2/p' | tail -n 1
     else
@@ -135,7 +137,18 @@ refuse_unmounted_directory() {
     done
 }
 
+# Lost options must not turn a secured member into an open one.
+refuse_unused_secret() {
+    [ -d /var/lib/muster-secret ] || return 0
+    ! settings | grep -qE '^(ETCD_CLUSTER_SECRET_FILE=.|--?cluster-secret-file)' || return 0
+    ! grep -qs '^[^#]*cluster-secret-file' "$(config_file)" || return 0
+    echo "<3>$self would start without this machine's cluster secret; set cluster-secret in the user-data or" \
+        "ETCD_CLUSTER_SECRET_FILE in the unit, or remove /var/lib/muster-secret to run without a secret"
+    exit 255
+}
+
 become_member() {
+    refuse_unused_secret
     refuse_unmounted_directory
     refuse_empty_replacement
     : >"$roles/$self"

@@ -80,7 +80,7 @@ archive=$home/cds/servers.jsa
 # would stay when it is free: 6 MB that the compiler needed at the start, and, for each thread that once wrote a large
 # value, as much again. The C library is called to tell systemd that the server is ready. Jetty would start all of JMX to
 # find out how many references are in a cache line. With the default metaspace size, the first use of a v3 call can cause a
-# full garbage collection.
-jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData
+# full garbage collection. A core dump would contain secrets.
+jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:-CreateCoredumpOnCrash
     -XX:MetaspaceSize=128m -XX:TrimNativeHeapInterval=5000 -Djdk.nio.maxCachedBufferSize=262144
     -Dorg.eclipse.jetty.util.referencesPerCacheLine=16 --enable-native-access=ALL-UNNAMED"

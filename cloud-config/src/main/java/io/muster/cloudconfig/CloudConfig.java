@@ -5,6 +5,7 @@ import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import io.muster.cloudconfig.schema.UnitCommand;
 import io.muster.cloudconfig.unit.UnitText;
+import io.muster.common.etcd.ClusterSecret;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -30,10 +31,11 @@ public record CloudConfig(
         Map<OptionSection, ServiceOptions> options,
         @Nullable Oem oem,
         @Nullable Update update,
-        List<Unit> units) {
+        List<Unit> units,
+        @Nullable ClusterSecret clusterSecret) {
     /// A document without settings.
     public static final CloudConfig EMPTY =
-            new CloudConfig(null, List.of(), false, List.of(), List.of(), Map.of(), null, null, List.of());
+            new CloudConfig(null, List.of(), false, List.of(), List.of(), Map.of(), null, null, List.of(), null);
 
     public CloudConfig {
         authorizedKeys = List.copyOf(authorizedKeys);
@@ -61,13 +63,15 @@ public record CloudConfig(
 
     /// The same settings with another hostname.
     public CloudConfig withHostname(String name) {
-        return new CloudConfig(name, authorizedKeys, managesEtcHosts, users, files, options, oem, update, units);
+        return new CloudConfig(
+                name, authorizedKeys, managesEtcHosts, users, files, options, oem, update, units, clusterSecret);
     }
 
     /// The same settings with more keys for the user core.
     public CloudConfig withMoreKeys(List<String> more) {
         List<String> all = Stream.concat(authorizedKeys.stream(), more.stream()).toList();
-        return new CloudConfig(hostname, all, managesEtcHosts, users, files, options, oem, update, units);
+        return new CloudConfig(
+                hostname, all, managesEtcHosts, users, files, options, oem, update, units, clusterSecret);
     }
 
     /// An account. An existing one only gets the password and the keys.

@@ -17,14 +17,17 @@ import io.muster.cloudconfig.rules.IgnoredFileKeys;
 import io.muster.cloudconfig.rules.OptionValues;
 import io.muster.cloudconfig.rules.UnsetAddresses;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import io.muster.cloudconfig.schema.UnitCommand;
+import io.muster.common.etcd.ClusterSecret;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Parser of `#cloud-config` documents.
@@ -124,7 +127,7 @@ public final class CloudConfigParser {
         });
         List<User> users = each(document.sections("users"), "users", CloudConfigParser::user);
         CloudConfig config =
-                new CloudConfig(null, keys(document), false, users, List.of(), Map.of(), null, null, network);
+                new CloudConfig(null, keys(document), false, users, List.of(), Map.of(), null, null, network, null);
         return new PartialConfig(config, omitted);
     }
 
@@ -148,7 +151,16 @@ public final class CloudConfigParser {
                         .map(CloudConfigParser::update)
                         .orElse(null),
                 coreos.map(section -> each(section.sections("units"), "coreos.units", CloudConfigParser::unit))
-                        .orElse(List.of()));
+                        .orElse(List.of()),
+                coreos.flatMap(CloudConfigParser::secret).orElse(null));
+    }
+
+    private static Optional<ClusterSecret> secret(Value.Section coreos) {
+        return Stream.of(OptionSection.ETCD2, OptionSection.ETCD)
+                .flatMap(section -> coreos.section(section.key()).stream())
+                .flatMap(member -> member.text(SecretOption.KEY).stream())
+                .findFirst()
+                .map(text -> ClusterSecret.parse(text.value()));
     }
 
     private static <T> List<T> each(

@@ -9,6 +9,7 @@ import io.muster.cloudconfig.rules.Deployment;
 import io.muster.cloudconfig.rules.PlaceholderRules;
 import io.muster.cloudconfig.rules.Rules;
 import io.muster.cloudconfig.rules.SchemaCheck;
+import io.muster.cloudconfig.rules.SecretPlacementRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ record DocumentReader(Scope scope, Deployment deployment, Report.Builder report)
                 .flatMap(text -> readOne(text).stream())
                 .reduce(DocumentReader::merge);
         merged.ifPresent(document -> Rules.check(document, deployment, report));
+        merged.ifPresent(document -> SecretPlacementRules.check(data.documents(), document, report));
         return merged;
     }
 

@@ -42,6 +42,10 @@ record Leaving(OwnMember own, List<String> given, Duration timeout) {
         own.progress()
                 .accept("this machine has left the cluster, also after a reboot; its data stays in "
                         + own.config().dataDir() + ". To return: node-agent join");
+        own.config().tls().secret().ifPresent(secret -> own.progress()
+                .accept("the cluster secret stays in "
+                        + secret.settings().file().path()
+                        + "; before you give this machine away, run etcdctl secret rotate on another"));
     }
 
     /// Removes another member, which is down.

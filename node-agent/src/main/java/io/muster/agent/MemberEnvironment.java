@@ -5,6 +5,7 @@ import io.muster.agent.machine.UnitLoadPath;
 import io.muster.cloudconfig.plan.MachineState;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.unit.ServiceEnvironment;
 import io.muster.cloudconfig.unit.Specifiers;
 import java.io.IOException;
@@ -38,7 +39,8 @@ final class MemberEnvironment {
         Map<String, String> variables = new LinkedHashMap<>();
         variables.put("ETCD_NAME", member.name());
         variables.put("ETCD_DATA_DIR", section == OptionSection.ETCD ? "/var/lib/etcd" : "/var/lib/etcd2");
-        if (section == OptionSection.ETCD) {
+        if (section == OptionSection.ETCD
+                && member.options().get(SecretOption.FILE_KEY).isEmpty()) {
             // options of etcd 0.4 keep their meaning
             variables.put("ETCD_COMPAT", "0.4");
         }

@@ -3,6 +3,7 @@ package io.muster.agent;
 import io.muster.agent.machine.StepResult;
 import io.muster.cloudconfig.plan.Step;
 import io.muster.cloudconfig.schema.UnitCommand;
+import io.muster.common.etcd.ClusterSecret;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -56,7 +57,8 @@ record StepReport(String result, String step, String reason, String detail) {
     }
 
     static StepReport of(Step step, Result result, String detail) {
-        return new StepReport(result.key(), step.action(), step.reason(), detail);
+        return new StepReport(
+                result.key(), ClusterSecret.redact(step.action()), step.reason(), ClusterSecret.redact(detail));
     }
 
     boolean is(Result expected) {

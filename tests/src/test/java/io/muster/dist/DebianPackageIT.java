@@ -227,7 +227,7 @@ class DebianPackageIT extends OnSystemdMachines {
         assertEquals("ETCD_NAME=early", machine.shell("sort -u " + settings));
         assertEquals("600", machine.shell("stat -c %a /etc/default/etcd2*"));
         assertEquals("core", machine.shell("stat -c %U /home/core"));
-        assertEquals("core fleet systemd-journal", machine.shell("id -nG core | xargs -n1 | sort | xargs"));
+        assertEquals("core fleet muster-tls systemd-journal", machine.shell("id -nG core | xargs -n1 | sort | xargs"));
         assertEquals(1, machine.exec("su", "core", "-c", "sudo -n true").exitCode());
 
         machine.shell("systemctl start etcd.service");

@@ -15,6 +15,7 @@ import io.muster.cloudconfig.plan.Step.SetHostname;
 import io.muster.cloudconfig.plan.Step.SetPassword;
 import io.muster.cloudconfig.plan.Step.WriteFile;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,6 +63,7 @@ public final class Planner {
         planner.hostname(config);
         config.users().forEach(planner::user);
         planner.keys("core", config.authorizedKeys(), "ssh_authorized_keys");
+        planner.secret(config);
         config.files().forEach(planner::file);
         planner.steps.addAll(AccessPlan.sudo(config));
         planner.generatedFiles(config);
@@ -105,6 +107,15 @@ public final class Planner {
     private void keys(String user, List<String> keys, String reason) {
         if (!keys.isEmpty()) {
             steps.add(new AuthorizeKeys(user, keyName, keys, reason));
+        }
+    }
+
+    /// It precedes all files and units, so that nothing starts a member if it fails.
+    private void secret(CloudConfig config) {
+        if (config.clusterSecret() != null) {
+            String dataDir =
+                    config.member().flatMap(options -> options.get("data_dir")).orElse(null);
+            steps.add(new Step.SaveSecret(config.clusterSecret(), dataDir, SecretOption.KEY));
         }
     }
 

@@ -48,7 +48,7 @@ final class RedundantSteps {
             case AuthorizeKeys keys -> null;
             case Step.SetHostname hostname -> "hostname";
             case Step.AddUser user -> null;
-            case Step.ImportKeys _, Step.GrantSudo _, Step.AppendFile _ -> null;
+            case Step.ImportKeys _, Step.GrantSudo _, Step.AppendFile _, Step.SaveSecret _ -> null;
             case Step.UnmaskUnit unit -> null;
             case Step.EnableUnit unit -> null;
             case Step.RestartNetwork network -> null;

@@ -3,7 +3,9 @@ package io.muster.cloudconfig.plan;
 import io.muster.cloudconfig.CloudConfig;
 import io.muster.cloudconfig.KeySource;
 import io.muster.cloudconfig.document.Bytes;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.schema.UnitCommand;
+import io.muster.common.etcd.ClusterSecret;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -103,6 +105,16 @@ public sealed interface Step {
         public String action() {
             return "write %s, mode %04o, %d bytes%s"
                     .formatted(path, mode, content.size(), owner == null ? "" : ", owner " + owner);
+        }
+    }
+
+    /// Saves the cluster secret for the member, unless that would undo a rotation.
+    ///
+    /// @param dataDir the member's data directory, if the document names one
+    record SaveSecret(ClusterSecret secret, @Nullable String dataDir, String reason) implements Step {
+        @Override
+        public String action() {
+            return "save the cluster secret in " + SecretOption.FILE;
         }
     }
 

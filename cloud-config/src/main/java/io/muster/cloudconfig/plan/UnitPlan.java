@@ -12,6 +12,7 @@ import io.muster.cloudconfig.plan.Step.ReloadUnits;
 import io.muster.cloudconfig.plan.Step.UnmaskUnit;
 import io.muster.cloudconfig.rules.FileRules;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.schema.ServiceOptions;
 import io.muster.cloudconfig.schema.UnitCommand;
 import java.util.ArrayList;
@@ -30,7 +31,8 @@ final class UnitPlan {
     private UnitPlan() {}
 
     static List<Step> steps(CloudConfig config, MachineState state, NetworkSetup network) {
-        List<Unit> units = Stream.of(config.units().stream(), generated(config), converted(network))
+        List<Unit> units = Stream.of(
+                        config.units().stream(), localClients(config), generated(config), converted(network))
                 .flatMap(all -> all)
                 .toList();
         Set<String> unmasked = unmasked(units);
@@ -110,6 +112,29 @@ final class UnitPlan {
                 .filter(options -> !options.values().isEmpty())
                 .map(UnitPlan::withOptions);
         return Stream.concat(services, config.update() == null ? Stream.empty() : updating(config.update()));
+    }
+
+    /// Makes the machine's services use the certificate that a member with a secret keeps for them.
+    private static Stream<Unit> localClients(CloudConfig config) {
+        return Stream.concat(config.member().stream(), config.options().values().stream())
+                .filter(UnitPlan::keepsLocalCertificate)
+                .limit(1)
+                .flatMap(member -> {
+                    String directory = member.get("local_tls_dir").orElse(SecretOption.TLS_DIRECTORY);
+                    var dropIn = new DropIn(
+                            "10-muster-tls.conf",
+                            "[Service]\nEnvironment=\"MUSTER_TLS_DIR=%s\"\n"
+                                    .formatted(ServiceOptions.escaped(directory)));
+                    return Stream.of(OptionSection.FLEET.unit(), LOCKSMITHD, "muster-backup.service")
+                            .map(name ->
+                                    new Unit(name, null, true, false, false, null, List.of(dropIn), SecretOption.KEY));
+                });
+    }
+
+    private static boolean keepsLocalCertificate(ServiceOptions member) {
+        return member.get(SecretOption.FILE_KEY).isPresent()
+                && (!member.get(SecretOption.TRANSITION_KEY).orElse("").equals("true")
+                        || member.get("listen_client_urls").orElse("").contains("https://"));
     }
 
     private static Stream<Unit> converted(NetworkSetup network) {

@@ -17,6 +17,12 @@ public record Finding(
         String remedy,
         @Nullable String original,
         boolean fatal) {
+    public Finding {
+        sentence = Quoted.withoutSecretParts(sentence);
+        remedy = Quoted.withoutSecretParts(remedy);
+        original = original == null ? null : Quoted.withoutSecretParts(original);
+    }
+
     public Finding(
             Position at,
             Severity severity,

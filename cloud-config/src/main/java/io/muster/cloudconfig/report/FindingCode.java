@@ -50,7 +50,7 @@ public enum FindingCode {
     UNFILLED_TEMPLATE("A template placeholder such as {{ name }} was not rendered."),
     DISCOVERY_URL("The value of discovery is not a URL."),
     DISCOVERY_TOKEN("The discovery URL has no token, or creates a new one at every boot."),
-    CLUSTER_SIZE("The size of the new cluster differs from the number of machines."),
+    CLUSTER_SIZE("The size of the new cluster differs from the number of machines, or from the size of the token."),
     TOKEN_PLACEHOLDER("The placeholder <token> must be replaced by a token."),
     ADDRESS_UNSET("A placeholder such as $private_ipv4 has no value. It is replaced by an empty string."),
     ADDRESS_PLACEHOLDER("The text resembles an address placeholder but is not one, or a placeholder is not separated"
@@ -70,7 +70,9 @@ public enum FindingCode {
             "Peers or clients cannot reach the member at the address that it advertises, or a proxy cannot find"
                     + " the members."),
     MEMBER_TLS("The member's TLS options are incomplete or do not fit its URLs. It does not start, or TLS does not work"
-            + " as intended.");
+            + " as intended."),
+    CLUSTER_SECRET("The cluster secret is invalid, or another setting does not work with it."),
+    EXPOSED_SECRET("The cluster secret is in a place that other users can read.");
 
     private final String meaning;
 

@@ -1,5 +1,6 @@
 package io.muster.cloudconfig.report;
 
+import io.muster.common.etcd.ClusterSecret;
 import java.util.regex.Pattern;
 /// Values of a document in the form that messages show.
 
@@ -10,11 +11,16 @@ public final class Quoted {
             Pattern.compile("(?is)((?:(?:join|discovery)[-_]user|password)(?:[:=]|\\s)\\s*+)\\S.*");
     private static final Pattern LOGIN = Pattern.compile("://[^/@\\s:]*+:[^/@\\s]*+@");
 
+    // Up to the end, because a typing mistake can split a secret.
+    private static final Pattern SECRET = Pattern.compile("(?s)((?i:cluster[-_]?secret)[:=]\\s*+)\\S.*|MUSTER1.{40,}");
+
+    private static final Pattern SECRET_PART = Pattern.compile("(?<![A-Za-z0-9+/])[A-Z2-7]{20,60}+(?![A-Za-z0-9+/])");
+
     private Quoted() {}
 
     /// Whether messages must not show the value of this key.
     public static boolean isPassword(String key) {
-        return key.replace('-', '_').matches("(?s).*(password|(join|discovery)_user)");
+        return key.replace('-', '_').matches("(?s).*(password|cluster_secret|(join|discovery)_user)");
     }
 
     /// The value in quotes. A long value is truncated.
@@ -24,9 +30,21 @@ public final class Quoted {
         return '"' + oneLine(shown) + '"';
     }
 
-    /// The text without the password of a URL, or of an option that a typing mistake has made part of it.
+    /// The text without a cluster secret, and without the password of a URL or of a mistyped option.
     public static String withoutPassword(String text) {
-        return LOGIN.matcher(PASSWORD.matcher(text).replaceFirst("$1***")).replaceAll("://***@");
+
+        return LOGIN.matcher(PASSWORD.matcher(withoutSecret(text)).replaceFirst("$1***"))
+                .replaceAll("://***@");
+    }
+
+    /// The text without a cluster secret, even a mistyped one.
+    public static String withoutSecret(String text) {
+        return withoutSecretParts(SECRET.matcher(text).replaceFirst("$1***"));
+    }
+
+    /// Replaces only the words that may be part of a cluster secret.
+    static String withoutSecretParts(String text) {
+        return SECRET_PART.matcher(ClusterSecret.redact(text)).replaceAll("***");
     }
 
     /// The text with escaped control characters, so that a message stays on one line.

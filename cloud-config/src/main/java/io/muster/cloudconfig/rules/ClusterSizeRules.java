@@ -15,7 +15,7 @@ final class ClusterSizeRules {
     private final int machines;
     private final Report.Builder report;
 
-    private ClusterSizeRules(int machines, Report.Builder report) {
+    ClusterSizeRules(int machines, Report.Builder report) {
         this.machines = machines;
         this.report = report;
     }
@@ -49,7 +49,7 @@ final class ClusterSizeRules {
                 .count();
     }
 
-    private void compare(Position at, String sentence, int size) {
+    void compare(Position at, String sentence, int size) {
         if (size == machines) {
             return;
         }

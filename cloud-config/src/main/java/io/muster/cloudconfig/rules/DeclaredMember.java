@@ -4,6 +4,7 @@ import io.muster.cloudconfig.document.Addresses;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.report.Position;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.common.etcd.UrlSyntax;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -77,7 +78,21 @@ record DeclaredMember(
 
     /// The position of an option, or else of the section.
     Position at(String option) {
-        return options.values().getOrDefault(option, options).at();
+        boolean inline =
+                option.equals(SecretOption.FILE_KEY) && !options.values().containsKey(option);
+        return options.values()
+                .getOrDefault(inline ? SecretOption.KEY : option, options)
+                .at();
+    }
+
+    /// Whether its section has a cluster secret, or names a file with one.
+    boolean hasSecret() {
+        return values.containsKey(SecretOption.FILE_KEY);
+    }
+
+    /// Whether a cluster secret forbids plain URLs, and makes `https` the default.
+    boolean requiresTls() {
+        return hasSecret() && lacks(SecretOption.TRANSITION_KEY);
     }
 
     /// Whether it may be a proxy, which has no name and no peer URLs.
@@ -123,7 +138,9 @@ record DeclaredMember(
             return parse(value);
         }
         String certificate = option.startsWith("peer_") ? "peer_cert_file" : "cert_file";
-        return knows(certificate) ? parse((has(certificate) ? "https://" : "http://") + value) : List.of();
+        return knows(certificate)
+                ? parse((has(certificate) || requiresTls() ? "https://" : "http://") + value)
+                : List.of();
     }
 
     private static List<UrlSyntax> parse(String list) {

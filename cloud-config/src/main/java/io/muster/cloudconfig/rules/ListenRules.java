@@ -47,7 +47,10 @@ record ListenRules(DeclaredMember member, Deployment deployment, Report.Builder 
         List<UrlSyntax> listening = member.urls(listen);
         if (member.lacks(listenUrls, prefix + "bind_addr", prefix + "addr") && !member.mayBeV04()) {
             String preset = EtcdOptions.flagOf(listenUrls, false).orElseThrow().preset();
-            listening = Stream.of(preset.split(",", -1)).map(UrlSyntax::parse).toList();
+            listening = Stream.of(preset.split(",", -1))
+                    .map(url -> member.requiresTls() ? url.replace("http:", "https:") : url)
+                    .map(UrlSyntax::parse)
+                    .toList();
         }
         if (advertised.isEmpty() || listening.isEmpty()) {
             return;

@@ -25,6 +25,7 @@ final class MemberRules {
         List<DeclaredMember> sections = DeclaredMember.all(document);
         DiscoveryRules.check(document, sections, report);
         MemberSecurityRules.check(document, sections, report);
+        SecretRules.checkValues(sections, report);
         for (DeclaredMember member : sections) {
             MemberAddressRules.check(member, report);
             member.options().values().keySet().forEach(option -> value(member, option, report));
@@ -36,6 +37,7 @@ final class MemberRules {
             new ClusterIdentityRules(member, deployment, report).check();
             new ListenRules(member, deployment, report).check();
             new MemberTlsRules(member, report).check();
+            new SecretRules(member, report).check(document, deployment);
         });
     }
 

@@ -3,6 +3,7 @@ package io.muster.cloudconfig.rules;
 import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Report;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.common.etcd.EtcdFlags;
 import java.util.List;
 import java.util.Set;
@@ -29,10 +30,11 @@ final class MemberSecurityRules {
                     .collect(Collectors.toSet());
             securityOptions(unused)
                     .filter(option -> !set.contains(option.replace("trusted_", "")))
-                    .filter(sections.getFirst()::knows)
+                    .filter(option -> option.equals(SecretOption.FILE_KEY)
+                            || sections.getFirst().knows(option))
                     .forEach(option -> SecurityKeys.reject(
                             unused.at(option),
-                            option,
+                            option.equals(SecretOption.FILE_KEY) ? SecretOption.KEY : option,
                             ", because the member runs with coreos." + running,
                             "move it there",
                             report));

@@ -2,6 +2,7 @@ package io.muster.cloudconfig.rules;
 
 import io.muster.cloudconfig.report.FindingCode;
 import io.muster.cloudconfig.report.Report;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.common.etcd.UrlSyntax;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,6 +19,9 @@ record MemberTlsRules(DeclaredMember member, Report.Builder report) {
         }
         if (member.has("discovery_token")) {
             pair("discovery_cert", "discovery_key");
+        }
+        if (member.hasSecret() || member.elsewhere().contains(SecretOption.FILE_KEY)) {
+            return;
         }
         side("client", "", "listen_client_urls", "listen_client_http_urls", "listen_metrics_urls");
         if (!member.mayBeProxy()) {

@@ -56,7 +56,7 @@ record MemberUnitTexts(List<Value.Text> own, List<Value.Text> others, Set<String
                 .isPresent();
     }
 
-    private static Value.Text decoded(Value.Section file, Value.Text content) {
+    static Value.Text decoded(Value.Section file, Value.Text content) {
         return file.text("encoding")
                 .flatMap(encoding -> ContentEncoding.decode(content, encoding.value()))
                 .map(bytes -> new Value.Text(content.at(), bytes.toString(), false, null))

@@ -4,6 +4,7 @@ import io.muster.cloudconfig.document.Value;
 import io.muster.cloudconfig.document.YamlScalars;
 import io.muster.cloudconfig.schema.EtcdOptions;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,13 +34,16 @@ public final class OptionValues {
                 values.put(option, text);
             }
         });
+        if (values.remove(SecretOption.KEY) != null) {
+            values.put(SecretOption.FILE_KEY, SecretOption.FILE);
+        }
         return values;
     }
 
     /// Why an option of etcd 0.4 is not passed on. coreos-cloudinit ignores it in this section, so a document that
     /// works there must not stop the member.
     static Optional<String> whyOmitted(OptionSection section, Value.Section options, String option) {
-        if (!section.isMember() || EtcdOptions.isOriginal(section, option)) {
+        if (!section.isMember() || option.equals(SecretOption.KEY) || EtcdOptions.isOriginal(section, option)) {
             return Optional.empty();
         }
         if (EtcdOptions.needsCompat(option) && !isV04(options)) {

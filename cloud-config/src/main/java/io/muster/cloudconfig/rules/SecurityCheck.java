@@ -54,7 +54,9 @@ public final class SecurityCheck {
     /// @param at the position of that key
     void wrongType(YamlNode value, String path, Position at) {
         String key = path.substring(path.lastIndexOf('.') + 1);
-        if (OptionSection.holds(path) && !isEmpty(value) && (SecurityKeys.hasWord(key) || listensOnTls(key, value))) {
+        if (OptionSection.holds(path)
+                && (!isEmpty(value) || isClusterSecret(key))
+                && (SecurityKeys.hasWord(key) || listensOnTls(key, value))) {
             ignored.put(at, key);
         } else if (path.startsWith("coreos")) {
             below(value);
@@ -92,11 +94,12 @@ public final class SecurityCheck {
 
     /// @param amongOptions whether only options of services are expected here, so that a word is enough
     private void key(YamlNode.Entry entry, boolean amongOptions) {
-        if (isEmpty(entry.value()) && !entry.key().contains(":")) {
+        if (isEmpty(entry.value()) && !entry.key().contains(":") && !isClusterSecret(entry.key())) {
             return;
         }
         Optional<String> meant = ++guesses > MAX_GUESSES ? Optional.empty() : SecurityKeys.nearest(entry.key());
-        if ((amongOptions && SecurityKeys.hasWord(entry.key()))
+        if (isClusterSecret(entry.key())
+                || (amongOptions && SecurityKeys.hasWord(entry.key()))
                 || SecurityKeys.isOption(entry.key().replace('-', '_'))
                 || meant.filter(option -> SecurityKeys.isOption(option) || listensOnTls(option, entry.value()))
                         .isPresent()) {
@@ -131,6 +134,11 @@ public final class SecurityCheck {
                     case YamlNode.Sequence list -> list.items().stream().anyMatch(item -> listensOnTls(option, item));
                     case YamlNode.Mapping _ -> false;
                 };
+    }
+
+    /// An empty secret comes from a template with an unset variable, and must not mean "no secret".
+    private static boolean isClusterSecret(String key) {
+        return key.matches("(?i)cluster[-_ ]?secret([-_]file)?");
     }
 
     private static boolean isEmpty(YamlNode value) {

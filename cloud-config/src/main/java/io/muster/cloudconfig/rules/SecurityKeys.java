@@ -5,6 +5,7 @@ import io.muster.cloudconfig.report.Position;
 import io.muster.cloudconfig.report.Quoted;
 import io.muster.cloudconfig.report.Report;
 import io.muster.cloudconfig.schema.OptionSection;
+import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.schema.Suggestion;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,8 +22,9 @@ final class SecurityKeys {
             + "|(join|discovery|etcd)_?(user|key(?!_?pre))|(en|dis)able_?v[23]|v2_?deprecation|grpc_?gateway"
             + "|no_?ui|san_verif|remote_?journal");
 
-    private static final Set<String> OPTIONS = Stream.of(OptionSection.values())
-            .flatMap(section -> section.options().stream())
+    private static final Set<String> OPTIONS = Stream.concat(
+                    Stream.of(SecretOption.KEY),
+                    Stream.of(OptionSection.values()).flatMap(section -> section.options().stream()))
             .collect(Collectors.toCollection(TreeSet::new));
 
     private SecurityKeys() {}

@@ -51,7 +51,7 @@ public final class CoreosAccounts {
             nobody 65534 nobody /var/empty
             """.lines().map(User::of).collect(Collectors.toMap(User::name, Function.identity()));
 
-    /// Name, number.
+    /// Name, number. `muster-tls` comes with Muster's packages.
     private static final Map<String, Integer> GROUPS = """
             root 0
             bin 1
@@ -105,6 +105,7 @@ public final class CoreosAccounts {
             rkt 251
             tss 252
             fleet 253
+            muster-tls 254
             sgx 405
             utmp 406
             core 500

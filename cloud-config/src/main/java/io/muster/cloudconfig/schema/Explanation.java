@@ -87,7 +87,9 @@ public final class Explanation {
             lines.add("  write " + text.allowed().words());
         }
         OptionSection section = section(names);
-        if (section != null && names.size() == 3) {
+        if (key.name().equals(SecretOption.KEY)) {
+            lines.add("  is saved in " + SecretOption.FILE);
+        } else if (section != null && names.size() == 3) {
             lines.add("  becomes %s in %s"
                     .formatted(
                             section.variable(key.name()),

@@ -4,6 +4,7 @@ import io.muster.common.etcd.Flag;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /// The sections below `coreos` that become variables of a service.
 public enum OptionSection {
@@ -88,6 +89,10 @@ public enum OptionSection {
     }
 
     SchemaKey asKey() {
-        return SchemaKey.section(key, meaning, OptionTables.of(this).toArray(SchemaKey[]::new));
+        Stream<SchemaKey> secret = isMember() ? Stream.of(SecretOption.SCHEMA) : Stream.empty();
+        return SchemaKey.section(
+                key,
+                meaning,
+                Stream.concat(OptionTables.of(this).stream(), secret).toArray(SchemaKey[]::new));
     }
 }

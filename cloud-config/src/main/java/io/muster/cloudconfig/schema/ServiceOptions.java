@@ -73,7 +73,8 @@ public record ServiceOptions(OptionSection section, Map<String, String> values) 
                 .collect(Collectors.joining("\n"));
     }
 
-    private static String escaped(String value) {
+    /// A value as systemd reads it between double quotes.
+    public static String escaped(String value) {
         return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 }

@@ -64,6 +64,7 @@ public record ActionLog(Machine machine, Path file) implements Machine {
                             Step.GrantSudo _,
                             Step.AppendFile _,
                             Step.WriteFile _,
+                            Step.SaveSecret _,
                             Step.PlaceUnit _,
                             Step.PlaceDropIn _,
                             Step.MaskUnit _,

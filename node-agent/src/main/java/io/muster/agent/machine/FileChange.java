@@ -2,6 +2,7 @@ package io.muster.agent.machine;
 
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
+import io.muster.cloudconfig.report.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,7 +45,7 @@ public record FileChange(String path, State before, State after) {
         if (before instanceof State.Text was && after instanceof State.Text is && was.mode() != is.mode()) {
             lines.add("mode of %s: %04o becomes %04o".formatted(path, was.mode(), is.mode()));
         }
-        return lines;
+        return lines.stream().map(Quoted::withoutSecret).toList();
     }
 
     private static boolean isSecret(State state) {

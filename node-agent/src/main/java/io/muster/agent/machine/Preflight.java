@@ -2,6 +2,7 @@ package io.muster.agent.machine;
 
 import io.muster.cloudconfig.CloudConfig.User;
 import io.muster.cloudconfig.plan.Step;
+import io.muster.cloudconfig.schema.SecretOption;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,6 +59,7 @@ final class Preflight {
                 }
                 file(file.path(), step);
             }
+            case Step.SaveSecret _ -> file(SecretOption.FILE, step);
             case Step.PlaceUnit unit -> file(unit.path(), step);
             case Step.PlaceDropIn dropIn -> file(dropIn.path(), step);
             case Step.MaskUnit unit -> file(unit.path(), step);

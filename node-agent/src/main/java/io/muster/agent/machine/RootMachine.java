@@ -129,6 +129,7 @@ public final class RootMachine implements Machine {
             case Step.GrantSudo grant -> new Sudoers(root, accounts).grant(grant.user(), grant.withheld());
             case Step.AppendFile append -> append(append.file());
             case WriteFile file -> write(file);
+            case Step.SaveSecret save -> new StoredSecret(root, accounts).save(save);
             case Step.PlaceUnit unit -> write(unit.path(), Bytes.of(unit.content()), PUBLIC);
             case Step.PlaceDropIn dropIn -> write(dropIn.path(), Bytes.of(dropIn.content()), PUBLIC);
             case Step.MaskUnit unit -> changed(root.link(unit.path(), NOTHING));

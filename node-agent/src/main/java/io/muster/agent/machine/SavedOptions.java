@@ -16,7 +16,8 @@ import java.util.stream.Stream;
 public record SavedOptions(Root root, String workspace) {
     private static final String RUNTIME = "/run/systemd/system/";
     private static final List<String> FOLDERS = Stream.concat(
-                    JobGraph.MEMBERS.stream(), Stream.of("fleet.service", "locksmithd.service"))
+                    JobGraph.MEMBERS.stream(),
+                    Stream.of("fleet.service", "locksmithd.service", "muster-backup.service"))
             .map(unit -> unit + ".d/")
             .toList();
 

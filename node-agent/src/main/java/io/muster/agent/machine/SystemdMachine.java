@@ -96,6 +96,7 @@ public final class SystemdMachine implements Machine {
                     Step.GrantSudo _,
                     Step.AppendFile _,
                     Step.WriteFile _,
+                    Step.SaveSecret _,
                     Step.PlaceUnit _,
                     Step.PlaceDropIn _,
                     Step.MaskUnit _,
