@@ -18,13 +18,13 @@ import io.muster.keyspace.server.proxy.ClusterEndpoints;
 import io.muster.keyspace.server.proxy.ClusterFile;
 import io.muster.keyspace.server.proxy.MemberPoller;
 import io.muster.keyspace.server.proxy.ProxyPort;
+import io.muster.keyspace.server.proxy.RevocationFollower;
 import io.muster.keyspace.server.proxy.RotationFollower;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
@@ -85,7 +85,8 @@ public final class ProxyServer implements RunningServer {
                 config.proxy(),
                 tls.toPeers(),
                 rules::follow);
-        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, Map::of, () -> true);
+        var revocations = new RevocationFollower();
+        Optional<SecretUpkeep> secret = SecretUpkeep.begin(config, tls, revocations::generations, () -> true);
         ProxyPort port = ProxyPort.start(
                 sockets.listeners(
                         config.addresses().listenClients(), config.addresses()::traffic, tls.metricsAndProxy()),
@@ -105,16 +106,19 @@ public final class ProxyServer implements RunningServer {
                 port,
                 new ProxyCondition(config, file, tls.toPeers()),
                 secret,
-                config.tls().secret().map(given -> poll(config, given, endpoints)));
+                config.tls().secret().map(given -> poll(config, given, endpoints, revocations)));
     }
 
-    private static MemberPoller poll(ServerConfig config, SecretConfig secret, ClusterEndpoints endpoints) {
+    private static MemberPoller poll(
+            ServerConfig config, SecretConfig secret, ClusterEndpoints endpoints, RevocationFollower revocations) {
         try {
             return new MemberPoller(
                     endpoints,
                     ClientTls.of(secret.holder(), config.tls().clients().rules(), null),
-                    List.of(new RotationFollower(
-                            config.name(), secret.settings().file())));
+                    List.of(
+                            revocations,
+                            new RotationFollower(
+                                    config.name(), secret.settings().file())));
         } catch (UnusableTls e) {
             // The ports have already loaded the same file.
             throw new IllegalStateException(e.line(), e);

@@ -1,6 +1,9 @@
 package io.muster.keyspace.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.DerivedCa;
@@ -11,10 +14,12 @@ import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.server.Servers.Place;
+import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +28,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -127,6 +133,38 @@ class SecretPortsTest {
             assertEquals(401, status(user("app"), "PUT", url, "Client-Cert", claim));
             assertEquals(401, status(user("root"), "PUT", url, "X-Forwarded-For", "192.0.2.1"));
         }
+    }
+
+    @Test
+    void proxyDisconnectsARevokedWatcherAndReplacesItsLocalFiles() throws Exception {
+        secure.startCluster(member);
+        secure.startProxy(proxy, member);
+        secure.awaitWrite(proxy);
+        String url = proxy.clientUrl() + "/v2/keys/ready";
+        try (HttpClient watcher = SecureServers.client(user("root"));
+                InputStream events = watcher.send(
+                                HttpRequest.newBuilder(URI.create(url + "?wait=true"))
+                                        .build(),
+                                BodyHandlers.ofInputStream())
+                        .body()) {
+            Eventually.await(
+                    "the revocation",
+                    () -> secure.servers
+                                    .send(
+                                            "POST",
+                                            member,
+                                            CertificateProtocol.REVOKE,
+                                            "application/json",
+                                            "{\"name\":\"root\"}")
+                                    .statusCode()
+                            == 200);
+
+            assertNotEquals(200, status(user("root"), "GET", url));
+            assertTimeoutPreemptively(
+                    Duration.ofMinutes(1), () -> assertThrows(IOException.class, events::readAllBytes));
+        }
+        Eventually.await(
+                "new files", () -> status(secure.localTls(proxy).files().context(), "GET", url) == 200);
     }
 
     @Test
