@@ -14,7 +14,6 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.commonmark.node.FencedCodeBlock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,18 +30,6 @@ class LifecycleIT extends OnSystemdMachines {
             ExecStart=/bin/sh -c 'while :; do echo %i $$INVOCATION_ID $$(date +%%s%%3N) >>/var/log/beats; sleep 0.5; done'
             """;
 
-    private static final String WRITES = """
-            n=0
-            until [ -e /tmp/enough ]; do
-                for host in %s; do
-                    n=$((n + 1))
-                    curl -fsS --connect-timeout 0.2 -m 5 -XPUT http://$host:2379/v2/keys/written/$n -d value=$n &&
-                        echo /written/$n >>/tmp/acknowledged
-                    sleep 0.1
-                done
-            done
-            touch /tmp/stopped""";
-
     private final MarkdownPage page =
             new MarkdownPage(Path.of(System.getProperty("muster.sources", ".."), "docs/machines/lifecycle.md"));
     private final Map<Integer, Container> booted = new TreeMap<>();
@@ -51,10 +38,10 @@ class LifecycleIT extends OnSystemdMachines {
 
     @Test
     void machinesAreReplacedAddedAndRemoved() {
-        String token = machines.newToken(machines.startDiscovery(), SIZE);
+        var workstation = new Workstation(machines);
         // The test cannot wait for as long as a real reboot may take.
-        String userData = printed("#cloud-config")
-                .replace("http://10.0.0.9:8087/TOKEN", token)
+        String userData = workstation
+                .complete(page.blockStarting("#cloud-config"))
                 .replace("join-replace-after: 10m", "join-replace-after: 20s");
         List<Container> initial = SystemdMachines.bootAll(SIZE, number -> machines.boot(number, userData));
         IntStream.rangeClosed(1, SIZE).forEach(number -> booted.put(number, initial.get(number - 1)));
@@ -63,9 +50,7 @@ class LifecycleIT extends OnSystemdMachines {
         initial.getFirst()
                 .shell("cd /root && fleetctl submit beat@.service && fleetctl start --no-block beat@1 beat@2 beat@3");
         awaitUnits(1, 2, 3);
-        machines.discovery()
-                .spawn(WRITES.formatted(
-                        addresses(IntStream.rangeClosed(1, MACHINES).toArray())));
+        workstation.startWrites(MACHINES);
 
         for (int lost = 1; lost <= SIZE; lost++) {
             machine(lost).kill();
@@ -76,13 +61,16 @@ class LifecycleIT extends OnSystemdMachines {
 
         for (int added = 7; added <= MACHINES; added++) {
             booted.put(added, machines.boot(added, userData));
-            machine(added).await("curl -sf http://127.0.0.1:2379/v2/keys/written", keys -> keys.contains("/written/"));
-            machine(added).shell(printed("node-agent join"));
+            machine(added)
+                    .await(
+                            Workstation.LOCAL_CURL + " https://127.0.0.1:2379/v2/keys/written",
+                            keys -> keys.contains("/written/"));
+            machine(added).shell(page.blockStarting("node-agent join"));
         }
         awaitCluster(4, 5, 6, 7, 8);
 
-        machine(4).shell(printed("node-agent leave"));
-        machine(5).shell(printed("node-agent leave"));
+        machine(4).shell(page.blockStarting("node-agent leave"));
+        machine(5).shell(page.blockStarting("node-agent leave"));
         machines.reboot(List.of(machine(4)));
         machine(4).awaitBoot();
         String status = machine(4).shell("node-agent status --wait");
@@ -91,16 +79,17 @@ class LifecycleIT extends OnSystemdMachines {
         awaitCluster(6, 7, 8);
         awaitUnits(6, 7, 8);
 
-        assertNoWriteIsLost();
+        workstation.assertNoWriteIsLost(machine(MACHINES));
         assertNoUnitRanTwice();
     }
 
     private void awaitCluster(int... numbers) {
         Container last = machine(numbers[numbers.length - 1]);
         last.await(
-                "curl -sf http://127.0.0.1:2379/v2/members | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort | xargs",
+                Workstation.LOCAL_CURL
+                        + " https://127.0.0.1:2379/v2/members | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort | xargs",
                 addresses(numbers)::equals);
-        String check = printed("node-agent status");
+        String check = page.blockStarting("node-agent status");
         last.await(check, () -> last.exec("sh", "-ec", check), done -> done.exitCode() == 0);
     }
 
@@ -114,22 +103,6 @@ class LifecycleIT extends OnSystemdMachines {
                                         .filter(line ->
                                                 hosts.stream().anyMatch(host -> line.endsWith(host + "\trunning")))
                                         .count());
-    }
-
-    private void assertNoWriteIsLost() {
-        Container writer = machines.discovery();
-        writer.shell("touch /tmp/enough");
-        writer.await("ls /tmp/stopped", "/tmp/stopped"::equals);
-        List<String> acknowledged =
-                writer.shell("cat /tmp/acknowledged").lines().toList();
-        String keys = machine(MACHINES).shell("curl -fsS 'http://127.0.0.1:2379/v2/keys/written?quorum=true'");
-
-        assertTrue(acknowledged.size() > MACHINES, acknowledged::toString);
-        assertEquals(
-                List.of(),
-                acknowledged.stream()
-                        .filter(key -> !keys.contains('"' + key + '"'))
-                        .toList());
     }
 
     private void assertNoUnitRanTwice() {
@@ -170,13 +143,5 @@ class LifecycleIT extends OnSystemdMachines {
 
     private String addresses(int[] numbers) {
         return IntStream.of(numbers).mapToObj(machines::address).sorted().collect(Collectors.joining(" "));
-    }
-
-    private String printed(String start) {
-        return page.codeBlocks().stream()
-                .map(FencedCodeBlock::getLiteral)
-                .filter(block -> block.startsWith(start))
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -66,4 +66,13 @@ final class MarkdownPage {
         Stream<Node> children = Stream.iterate(node.getFirstChild(), Objects::nonNull, Node::getNext);
         return Stream.concat(Stream.of(node), children.flatMap(MarkdownPage::tree));
     }
+
+    /// The text of the first code block with this beginning.
+    String blockStarting(String start) {
+        return codeBlocks().stream()
+                .map(FencedCodeBlock::getLiteral)
+                .filter(block -> block.startsWith(start))
+                .findFirst()
+                .orElseThrow();
+    }
 }
