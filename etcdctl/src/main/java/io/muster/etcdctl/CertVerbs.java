@@ -24,6 +24,7 @@ final class CertVerbs {
 
     private CertVerbs() {}
 
+    // Method references would load the last two commands for every v3 line.
     static V3Command group() {
         return V3Command.group(
                 "cert",
@@ -40,14 +41,14 @@ final class CertVerbs {
                                 "replace a valid certificate and its key; needs no secret",
                                 "<directory>",
                                 List.of(),
-                                CertRenewal::run)
+                                run -> CertRenewal.run(run))
                         .printingText(),
                 V3Command.leaf(
                                 "revoke",
                                 "invalidate all certificates with a name, and disconnect their clients",
                                 "<name>",
                                 List.of(),
-                                CertRevocation::run)
+                                run -> CertRevocation.run(run))
                         .printingText());
     }
 
