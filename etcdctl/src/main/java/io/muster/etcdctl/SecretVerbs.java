@@ -24,7 +24,8 @@ final class SecretVerbs {
                 "secret",
                 "create and rotate a cluster secret",
                 V3Command.leaf("new", "print a new cluster secret", "", List.of(), SecretVerbs::generate)
-                        .printingText());
+                        .printingText(),
+                RotateCommand.command());
     }
 
     /// Runs a command of these groups with the options and variables of v2.

@@ -1,8 +1,10 @@
 package io.muster.member.peer;
 
+import io.muster.http.tls.ClientTls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import tlschannel.ClientTlsChannel;
 import tlschannel.NeedsReadException;
@@ -24,6 +26,16 @@ sealed interface LinkChannel {
 
     /// Reads the available bytes. Returns their number, or -1 after the end.
     int read(ByteBuffer bytes) throws IOException;
+
+    /// Whether the CA of the other side is still trusted.
+    default boolean isTrusted() {
+        return true;
+    }
+
+    /// Whether a rotation has dropped the CA of the other side, or is about to drop that of this side.
+    default boolean isOutdated() {
+        return false;
+    }
 
     /// The underlying socket.
     SocketChannel channel();
@@ -76,12 +88,28 @@ sealed interface LinkChannel {
     final class Secured implements LinkChannel {
         private final SocketChannel channel;
         private final TlsChannel tls;
+        private final ClientTls source;
+        private final Optional<String> signer;
+        private final SSLEngine engine;
         private volatile boolean sent = true;
         private volatile boolean awaitsAnswer;
 
-        Secured(SocketChannel channel, SSLEngine engine) {
+        Secured(SocketChannel channel, ClientTls source, String host, int port) {
+            this.source = source;
+            this.signer = source.secrets().stream().findFirst();
+            this.engine = source.engine(host, port);
             this.channel = channel;
             this.tls = ClientTlsChannel.newBuilder(channel, engine).build();
+        }
+
+        @Override
+        public boolean isTrusted() {
+            return source.stillTrusts(engine.getSession());
+        }
+
+        @Override
+        public boolean isOutdated() {
+            return signer.isPresent() && (!signer.get().equals(source.secrets().getFirst()) || !isTrusted());
         }
 
         @Override

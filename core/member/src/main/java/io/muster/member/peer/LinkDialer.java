@@ -115,7 +115,7 @@ final class LinkDialer {
         if (tls == null) {
             throw new IOException("this member has no TLS for its peers; set --peer-cert-file and --peer-key-file");
         }
-        return new LinkChannel.Secured(channel, tls.engine(host, port));
+        return new LinkChannel.Secured(channel, tls, host, port);
     }
 
     private void introduce(LinkChannel wire) throws IOException {

@@ -3,10 +3,12 @@ package io.muster.member.peer;
 import io.muster.common.os.HeapShare;
 import io.muster.common.os.Reason;
 import io.muster.host.process.LogFields;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -29,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /// connects, writes the bytes that the socket did not accept at once, and reads the return path. It also detects
 /// that the other side has closed the connection, or has not acknowledged anything for too long
 /// ([LinkAcknowledgements]). A frame is sent at most once: waiting frames are dropped when the connection breaks, and
-/// Raft sends its requests again.
+/// Raft sends its requests again. When the cluster secret is rotated, the connection is replaced without a loss.
 final class OutboundLink implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(OutboundLink.class);
     private static final long WAITING_BYTES_MAX = 64 << 20;
@@ -54,6 +56,8 @@ final class OutboundLink implements AutoCloseable {
     private long waitingBytes;
     private @Nullable LinkChannel wire;
     private @Nullable Greeting greeted;
+    // Whether frames wait for the next connection.
+    private boolean held;
     private LinkAcknowledgements acknowledgements;
     private volatile boolean connected;
     private volatile boolean called;
@@ -163,7 +167,7 @@ final class OutboundLink implements AutoCloseable {
     }
 
     private void write(LinkChannel to, ByteBuffer frame) throws IOException {
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() && !held) {
             to.write(frame);
             acknowledgements.sent(System.nanoTime());
         }
@@ -210,7 +214,16 @@ final class OutboundLink implements AutoCloseable {
     }
 
     private void serve(String url) throws IOException {
-        LinkChannel dialled = dialler.dial(url);
+        LinkChannel next = dialler.dial(url);
+        while (next != null) {
+            next = serve(url, next);
+        }
+    }
+
+    // Returns the connection that replaces this one; null when the link is closed.
+    private @Nullable LinkChannel serve(String url, LinkChannel dialled) throws IOException {
+        LinkChannel successor = null;
+        long checked = System.nanoTime();
         try {
             SelectionKey key = dialled.channel().register(selector, SelectionKey.OP_READ);
             ReturnReader back = new ReturnReader(dialled, announced -> version = announced, returned.get());
@@ -223,6 +236,22 @@ final class OutboundLink implements AutoCloseable {
                 greet(dialled);
                 back.invite(this::send);
                 probe.connected();
+                if (System.nanoTime() - checked >= LOOK_MILLIS * 1_000_000) {
+                    checked = System.nanoTime();
+                    if (successor != null && !dialled.isTrusted()) {
+                        throw new IOException("its CA is no longer trusted");
+                    }
+                    if (successor == null && dialled.isOutdated()) {
+                        successor = dialler.dial(url);
+                        checked = System.nanoTime();
+                    }
+                }
+                if (successor != null && holdFrames(dialled)) {
+                    drain(dialled, key, back);
+                    LinkChannel next = successor;
+                    successor = null;
+                    return next;
+                }
                 selector.select(LOOK_MILLIS);
                 selector.selectedKeys().clear();
                 if (isDeaf(key.isReadable() && back.read())) {
@@ -234,11 +263,44 @@ final class OutboundLink implements AutoCloseable {
                 key.interestOps(
                         writeWaiting(dialled) ? SelectionKey.OP_READ : SelectionKey.OP_READ | SelectionKey.OP_WRITE);
             }
+            return null;
         } catch (CancelledKeyException e) {
             throw new IOException("the connection broke", e);
         } finally {
             closeQuietly(dialled);
+            closeQuietly(successor);
         }
+    }
+
+    // Possible only between two frames.
+    private boolean holdFrames(LinkChannel old) {
+        lock.lock();
+        try {
+            held = waiting.isEmpty() && old.isSent();
+            if (held) {
+                greeted = null;
+            }
+            return held;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    // The other side closes once it has read everything. A frame on the next connection would make it close earlier.
+    private void drain(LinkChannel old, SelectionKey key, ReturnReader back) throws IOException {
+        long deadline = System.nanoTime() + patience.toNanos();
+        key.interestOps(SelectionKey.OP_READ);
+        old.channel().shutdownOutput();
+        try {
+            while (!closed && System.nanoTime() - deadline < 0) {
+                var _ = back.read();
+                selector.select(LOOK_MILLIS);
+                selector.selectedKeys().clear();
+            }
+        } catch (EOFException | ClosedChannelException _) {
+            return;
+        }
+        throw new IOException("it has not closed the replaced connection");
     }
 
     private boolean isDeaf(boolean received) {
@@ -280,6 +342,10 @@ final class OutboundLink implements AutoCloseable {
         try {
             wire = dialled;
             greeted = null;
+            if (held) {
+                held = false;
+                selector.wakeup();
+            }
             acknowledgements = new LinkAcknowledgements(patience);
             if (acknowledged) {
                 acknowledgements.received(System.nanoTime());

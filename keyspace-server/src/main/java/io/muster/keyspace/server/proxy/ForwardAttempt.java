@@ -46,6 +46,7 @@ final class ForwardAttempt implements Response.AsyncContentListener {
                 // Jetty sends a target that it cannot parse unchanged, but would drop a fragment.
                 .path(target.replace("#", "%23"))
                 .method(forwarding.request().getMethod())
+                .tag(forwarder.tls().secrets())
                 .idleTimeout(forwarder.settings().readTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .headers(this::putHeaders);
         if (forwarding.body().length > 0) {
@@ -77,6 +78,11 @@ final class ForwardAttempt implements Response.AsyncContentListener {
     void abort() {
         // Jetty logs no stack trace for this type.
         var _ = sent.abort(new EofException("the client disconnected"));
+    }
+
+    /// Whether the cluster secrets have changed since it began, so that its end says nothing about the member.
+    boolean predatesRotation() {
+        return !forwarder.tls().secrets().equals(sent.getTag());
     }
 
     /// Whether certainly nothing has reached the member.

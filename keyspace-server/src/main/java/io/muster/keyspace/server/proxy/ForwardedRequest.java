@@ -133,7 +133,9 @@ final class ForwardedRequest {
             return;
         }
         LOG.info("failed to direct request to {}: {}", attempt.endpoint(), Reason.of(cause));
-        forwarder.endpoints().failed(attempt.endpoint());
+        if (!attempt.predatesRotation()) {
+            forwarder.endpoints().failed(attempt.endpoint());
+        }
         ForwardedResponse begun = answer;
         if (begun == null) {
             forwarder.meters().dropped(request.getMethod(), Dropped.FAILED_SENDING_REQUEST);

@@ -3,6 +3,7 @@ package io.muster.keyspace.server.proxy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.muster.common.os.Reason;
 import io.muster.http.client.BareClient;
+import io.muster.http.client.DroppedCaSweep;
 import io.muster.http.tls.ClientTls;
 import java.util.UUID;
 import org.eclipse.jetty.client.HttpClient;
@@ -23,12 +24,15 @@ final class Forwarder implements AutoCloseable {
     private final ProxyMeters meters;
     private final String name = NAME_START + UUID.randomUUID();
     private final HttpClient http;
+    private final ClientTls tls;
 
     Forwarder(ClusterEndpoints endpoints, ProxySettings settings, ClientTls tls, MeterRegistry meters) {
         this.endpoints = endpoints;
         this.settings = settings;
         this.meters = new ProxyMeters(meters);
         this.http = BareClient.over(tls.forJetty(), "proxy-client", settings.dialTimeout());
+        this.tls = tls;
+        DroppedCaSweep.addTo(http, tls);
         http.getHttpClientTransport().setConnectionPoolFactory(MemberConnectionPool::new);
         http.setRequestBufferSize(16 << 10);
         http.setUseInputDirectByteBuffers(false);
@@ -69,6 +73,10 @@ final class Forwarder implements AutoCloseable {
 
     ProxyMeters meters() {
         return meters;
+    }
+
+    ClientTls tls() {
+        return tls;
     }
 
     HttpClient http() {

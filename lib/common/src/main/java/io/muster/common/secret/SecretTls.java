@@ -96,6 +96,11 @@ public final class SecretTls implements TlsSource {
     }
 
     @Override
+    public List<String> secrets() {
+        return settings.file().current().fingerprints();
+    }
+
+    @Override
     public boolean stillTrusts(X509Certificate verified) {
         return settings.file().current().cas(port).stream().anyMatch(ca -> ca.isIssuerOf(verified));
     }

@@ -1,6 +1,7 @@
 package io.muster.common.tls;
 
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
@@ -21,6 +22,11 @@ public interface TlsSource {
     /// Whether the process may also reach the same servers without TLS.
     default boolean allowsPlain() {
         return true;
+    }
+
+    /// The fingerprints of the cluster secrets, that of the signing one first; empty without a secret.
+    default List<String> secrets() {
+        return List.of();
     }
 
     /// Whether a connection may stay open whose other side was verified with this certificate.

@@ -172,6 +172,7 @@ public final class WebClient implements AutoCloseable {
                 .port(authority.port(secure))
                 .path(url.getRawQuery() == null ? path : path + "?" + url.getRawQuery())
                 .method(request.method())
+                .tag(tls.secrets())
                 .idleTimeout(0, TimeUnit.MILLISECONDS)
                 .headers(headers -> {
                     if (url.getRawUserInfo() != null) {
@@ -215,6 +216,7 @@ public final class WebClient implements AutoCloseable {
             client.setSocketAddressResolver(resolver);
         }
         ForwardProxy.addTo(client, proxies);
+        DroppedCaSweep.addTo(client, tls);
         try {
             client.start();
         } catch (Exception e) {

@@ -3,10 +3,14 @@ package io.muster.http.tls;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,6 +95,21 @@ public final class ClientTls {
             }
             LOG.error("cannot use the new TLS files, the previous ones stay in use: {}", e.line());
             return current;
+        }
+    }
+
+    /// See [TlsSource#secrets]. As the tag of a Jetty request, it keeps the request off connections from before a step
+    /// of a rotation, which either side may close at any moment.
+    public List<String> secrets() {
+        return files.secrets();
+    }
+
+    /// Whether the CA of an open connection's server is still trusted.
+    public boolean stillTrusts(SSLSession session) {
+        try {
+            return files.stillTrusts((X509Certificate) session.getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException _) {
+            return false;
         }
     }
 
