@@ -229,13 +229,11 @@ final class RotateCommand {
                         proxy -> say("  " + label(proxy) + ": " + proxy.report().state()));
         for (SeenProxy proxy : cluster.silentProxies()) {
             if (RotatingCluster.isBehind(proxy, target)) {
-                host.err()
-                        .print("Warning: " + label(proxy) + " has been silent for " + proxy.ageMillis() / 1000
-                                + " s, and has " + proxy.report().state()
-                                + (target.stage() == Stage.FINISHED
-                                        ? "; copy the new secret file to it"
-                                        : "; it follows when it is started")
-                                + "\n");
+                host.printError("Warning: " + label(proxy) + " has been silent for " + proxy.ageMillis() / 1000
+                        + " s, and has " + proxy.report().state()
+                        + (target.stage() == Stage.FINISHED
+                                ? "; copy the new secret file to it"
+                                : "; it follows when it is started"));
             }
         }
     }

@@ -71,7 +71,8 @@ record VitalsSource(
                 openApis(v3),
                 new V2Switch(member, policy.emulation()).outlastsV3Auth(),
                 member.targetSize(),
-                ownWarnings());
+                ownWarnings(),
+                tls.toPeers().secrets());
     }
 
     /// All warnings, for the log and `node-agent status`. That about v2 stands for both APIs.

@@ -5,6 +5,7 @@ import io.muster.keyspace.wire.Exposure;
 import io.muster.member.doctor.Examination.Observed;
 import io.muster.member.peer.Vitals;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,6 +35,7 @@ final class ClusterChecks {
         checks.removedMembers();
         checks.store();
         checks.versions();
+        checks.secrets();
         checks.authentication();
         checks.reportedWarnings();
         return checks.found;
@@ -160,6 +162,31 @@ final class ClusterChecks {
                                     .map(entry -> entry.getKey() + " on " + String.join(", ", entry.getValue()))
                                     .collect(Collectors.joining("; ")),
                     "install the same release everywhere, remove --max-cluster-version, and restart the members one at a time");
+        }
+    }
+
+    private void secrets() {
+        Map<List<String>, List<String>> members = new LinkedHashMap<>();
+        for (Observed each : cluster.members()) {
+            each.vitals()
+                    .map(Vitals::secrets)
+                    .filter(secrets -> !secrets.isEmpty())
+                    .ifPresent(secrets -> members.computeIfAbsent(secrets, _ -> new ArrayList<>())
+                            .add(each.label()));
+        }
+        String files = members.entrySet().stream()
+                .map(entry -> String.join(",", entry.getKey()) + " on " + String.join(", ", entry.getValue()))
+                .collect(Collectors.joining("; "));
+        if (members.size() > 1) {
+            warning(
+                    "secret-mismatch",
+                    "the cluster secret files differ: " + files,
+                    "repeat the interrupted etcdctl secret rotate; in a rotation by hand, copy the same file to every machine");
+        } else if (members.keySet().stream().anyMatch(secrets -> secrets.size() > 1)) {
+            warning(
+                    "secret-rotation",
+                    "a rotation is unfinished, so two cluster secrets are trusted: " + files,
+                    "update the user-data and the applications, then run etcdctl secret rotate --finish; in a rotation by hand, take the next step");
         }
     }
 

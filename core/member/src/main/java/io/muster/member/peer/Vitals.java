@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keepsV2 whether it serves v2 under v3 authentication; null from a release before 0.3.0
 /// @param targetSize the number of voters that the cluster is meant to have; 0 from a release before 0.3.0
 /// @param warnings those that the member finds by itself
+/// @param secrets the fingerprints in its cluster secret file, in order; empty without one
 public record Vitals(
         long clockMillis,
         List<Long> connected,
@@ -38,9 +39,11 @@ public record Vitals(
         List<String> openApis,
         @Nullable Boolean keepsV2,
         int targetSize,
-        List<Problem> warnings) {
+        List<Problem> warnings,
+        List<String> secrets) {
     public Vitals {
         // Releases before 0.3.0 send none.
         warnings = Objects.requireNonNullElse(warnings, List.of());
+        secrets = Objects.requireNonNullElse(secrets, List.of());
     }
 }

@@ -42,6 +42,7 @@ class ExaminationTest {
         List<String> peerUrls = List.of();
         CallingPeer caller = CallingPeer.UNKNOWN;
         int target = 2;
+        List<String> secrets = List.of("old");
         List<Problem> warnings = List.of();
 
         Examination.Observed as(long id) {
@@ -60,7 +61,8 @@ class ExaminationTest {
                     open,
                     false,
                     target,
-                    warnings);
+                    warnings,
+                    secrets);
             return new Examination.Observed(
                     new MemberInfo(
                             id,
@@ -106,6 +108,7 @@ class ExaminationTest {
         assertEquals("warning member-count", findings(third -> third.learner = true));
         assertEquals("error removed-members", findings(third -> third.removed = List.of(4L)));
         assertEquals("warning versions", findings(third -> third.version = "1.1"));
+        assertEquals("warning secret-mismatch", findings(third -> third.secrets = List.of("old", "new")));
         assertEquals("warning quota", findings(third -> third.quota = 80));
         assertEquals("error quota", findings(third -> third.alarms = List.of("NOSPACE")));
         assertEquals("warning auth-v2, warning auth-v3", findings(third -> third.open = List.of("v2", "v3")));

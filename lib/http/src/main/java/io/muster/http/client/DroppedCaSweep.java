@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.io.EndPoint;
@@ -59,7 +58,8 @@ public final class DroppedCaSweep implements SslHandshakeListener {
         List<String> secrets = tls.secrets();
         for (Verified connection : open) {
             if (connection.dropped) {
-                connection.endPoint.close(new SSLException("the server's CA is no longer trusted"));
+                // Closing only the end point would leave its request waiting.
+                connection.endPoint.getConnection().close();
             } else if (!secrets.equals(connection.checkedWith)) {
                 connection.checkedWith = secrets;
                 connection.dropped = !tls.stillTrusts(connection.session);
