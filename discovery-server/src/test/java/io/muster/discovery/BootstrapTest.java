@@ -11,6 +11,7 @@ import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.bootstrap.JoinResult.Joined;
 import io.muster.keyspace.server.bootstrap.JoinResult.Reason;
 import io.muster.keyspace.server.bootstrap.JoinResult.Refused;
+import io.muster.keyspace.server.bootstrap.RegistrationCheck;
 import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
@@ -182,7 +183,8 @@ class BootstrapTest {
                         token,
                         name,
                         peer(number),
-                        new RegistrationFile(dataDirs.resolve(UUID.randomUUID().toString()))));
+                        new RegistrationFile(dataDirs.resolve(UUID.randomUUID().toString())),
+                        RegistrationCheck.NONE));
             } catch (InterruptedException | RuntimeException e) {
                 result.completeExceptionally(e);
             }

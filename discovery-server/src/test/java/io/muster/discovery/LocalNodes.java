@@ -8,15 +8,20 @@ import io.muster.host.process.StartFailure;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.ProxyServer;
 import io.muster.keyspace.server.RunningServer;
+import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.member.MemberView;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -30,17 +35,27 @@ final class LocalNodes {
     private final List<CompletableFuture<RunningServer>> nodes = new CopyOnWriteArrayList<>();
     private final IdentityHashMap<CompletableFuture<RunningServer>, Thread> threads = new IdentityHashMap<>();
 
+    private final Map<Place, String> progress = new ConcurrentHashMap<>();
+
     LocalNodes(Path directory) {
         this.directory = directory;
     }
 
-    record Place(String name, Path dataDir, int client, int peer) {
+    record Place(String name, Path dataDir, int client, int peer, String scheme) {
+        Place(String name, Path dataDir, int client, int peer) {
+            this(name, dataDir, client, peer, "http");
+        }
+
+        Place secured() {
+            return new Place(name, dataDir, client, peer, "https");
+        }
+
         String peerUrl() {
-            return "http://127.0.0.1:" + peer;
+            return scheme + "://127.0.0.1:" + peer;
         }
 
         String clientUrl() {
-            return "http://127.0.0.1:" + client;
+            return scheme + "://127.0.0.1:" + client;
         }
 
         String registration() {
@@ -90,9 +105,12 @@ final class LocalNodes {
     private CompletableFuture<RunningServer> start(Place place, List<String> flags) {
         CompletableFuture<RunningServer> node = new CompletableFuture<>();
         nodes.add(node);
+        progress.remove(place);
         Thread thread = Thread.ofVirtual().name(place.name()).start(() -> {
             try {
-                node.complete(RunningServer.start(ServerConfig.parse(flags, Map.of())));
+                node.complete(StartProgress.observe(
+                        cause -> progress.put(place, cause),
+                        () -> RunningServer.start(ServerConfig.parse(flags, Map.of()))));
             } catch (StartFailure | InterruptedException | RuntimeException e) {
                 node.completeExceptionally(e);
             }
@@ -106,6 +124,18 @@ final class LocalNodes {
         Thread thread = Objects.requireNonNull(threads.get(node));
         thread.interrupt();
         thread.join();
+    }
+
+    void interruptWaiting() throws InterruptedException {
+        for (CompletableFuture<RunningServer> node : nodes) {
+            interrupt(node);
+        }
+    }
+
+    /// Waits until a node that is still starting gives this cause, and returns its whole report.
+    String awaitProgress(Place place, String cause) {
+        return Eventually.await(
+                cause, Duration.ofMinutes(1), () -> progress.getOrDefault(place, ""), text -> text.contains(cause));
     }
 
     /// The member that the node becomes.
@@ -125,6 +155,18 @@ final class LocalNodes {
         StartFailure failure = assertInstanceOf(StartFailure.class, ended.getCause());
         assertEquals(1, failure.exitCode());
         return String.valueOf(failure.getMessage());
+    }
+
+    static void awaitVoters(KeyspaceServer via, String... names) {
+        MemberView view = via.view();
+        Eventually.await(
+                "the voters",
+                Duration.ofSeconds(90),
+                () -> view.members().stream()
+                        .map(member -> view.voters().contains(member.id()) ? member.name() : "no voter")
+                        .sorted()
+                        .toList(),
+                List.of(names)::equals);
     }
 
     /// Stops all nodes.

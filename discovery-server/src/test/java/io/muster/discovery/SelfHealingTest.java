@@ -1,5 +1,6 @@
 package io.muster.discovery;
 
+import static io.muster.discovery.LocalNodes.awaitVoters;
 import static io.muster.discovery.LocalNodes.founded;
 import static io.muster.discovery.LocalNodes.refusal;
 import static io.muster.discovery.LocalNodes.standing;
@@ -164,18 +165,6 @@ class SelfHealingTest {
         Eventually.await("the cluster version", () -> members.stream()
                 .allMatch(member -> member.view().cluster().version() >= MemberPlan.CLUSTER_VERSION));
         return members;
-    }
-
-    private static void awaitVoters(KeyspaceServer via, String... names) {
-        MemberView view = via.view();
-        Eventually.await(
-                "the voters",
-                LIMIT,
-                () -> view.members().stream()
-                        .map(member -> view.voters().contains(member.id()) ? member.name() : "no voter")
-                        .sorted()
-                        .toList(),
-                List.of(names)::equals);
     }
 
     private static void assertDone(CompletableFuture<CommandOutcome> change) {

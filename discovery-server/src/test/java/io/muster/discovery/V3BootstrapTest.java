@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
+import io.muster.keyspace.server.bootstrap.RegistrationCheck;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.storage.RegistrationFile;
 import io.muster.testing.Ports;
@@ -141,7 +142,8 @@ class V3BootstrapTest {
                                         url,
                                         "n" + number,
                                         peer,
-                                        new RegistrationFile(data.resolve("n" + number))))
+                                        new RegistrationFile(data.resolve("n" + number)),
+                                        RegistrationCheck.NONE))
                         .cluster()
                         .format());
             } catch (InterruptedException | RuntimeException | AssertionError e) {

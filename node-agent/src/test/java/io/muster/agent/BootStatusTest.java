@@ -70,6 +70,9 @@ class BootStatusTest {
         assertTrue(assertState("applied", "a proxy").lines().contains("note       a proxy"));
         active(MEMBER, 5, "StatusText=");
         assertState("applied", "does not report");
+
+        units.put(MEMBER, "ActiveState=activating\nSubState=start\nStatusText=waiting: c is missing");
+        assertState("running", "c is missing");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.muster.bench.V2Client;
 import io.muster.http.client.WebClient;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
+import io.muster.keyspace.server.bootstrap.RegistrationCheck;
 import io.muster.keyspace.server.bootstrap.Sleeper;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.InitialCluster;
@@ -237,7 +238,8 @@ class DiscoveryKillIT {
                             name,
                             List.of(peer),
                             new RegistrationFile(
-                                    directory.resolve(UUID.randomUUID().toString()))));
+                                    directory.resolve(UUID.randomUUID().toString())),
+                            RegistrationCheck.NONE));
                 } catch (InterruptedException | RuntimeException e) {
                     attempt.result.completeExceptionally(e);
                 }

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// ```
 /// lock              locked by the process that uses it
 /// registration      present while a new member waits for discovery ([RegistrationFile])
+/// agreement         present while a new member is bound to its initial members ([AgreementFile])
 /// member/.touch/    empty, like member/snap/.touch/; keeps etcd from starting ([EtcdGuard])
 /// member/identity   the member that the data belongs to
 /// member/history    the history that the log belongs to
@@ -204,6 +205,7 @@ public final class DataDir implements MemberFiles {
                     LOG.info("data directory {} has its own list of members; the initial cluster is ignored", dataDir);
                 }
                 new RegistrationFile(dataDir).delete();
+                new AgreementFile(dataDir).delete();
                 return new DataDir(dataDir, member, present.orElse(wanted), walDir, lock);
             } catch (IOException | UnusableDataDir e) {
                 lock.close();

@@ -70,7 +70,7 @@ public record RegistrationFile(Path dataDir) {
     }
 
     // A power loss must not take the file's directory away.
-    private static void makeDurable(Path directory) throws IOException {
+    static void makeDurable(Path directory) throws IOException {
         Path parent = directory.getParent();
         if (parent != null && !Files.isDirectory(directory)) {
             makeDurable(parent);

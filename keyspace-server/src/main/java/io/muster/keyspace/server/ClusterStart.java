@@ -41,9 +41,9 @@ final class ClusterStart {
 
     /// Returns once the role is known, which may take until the other founders have registered.
     ///
-    /// @param tls for `https` peer URLs
     /// @throws StartFailure when the data is another member's, or the members or the service reject this one
-    static StartRole find(ServerConfig config, ClientTls tls) throws StartFailure, InterruptedException {
+    static StartRole find(ServerConfig config, ServerTlsSetup setup) throws StartFailure, InterruptedException {
+        ClientTls tls = setup.toPeers();
         Optional<MemberIdentity> present;
         PendingAddresses pending;
         try {
@@ -64,7 +64,7 @@ final class ClusterStart {
             return new StartRole.Member(ResumedMember.of(config, present.get()));
         }
         if (config.join().filter(JoinSettings::isAuto).isPresent()) {
-            Optional<StartRole> resumed = new DiscoveryStart(config, tls).resume();
+            Optional<StartRole> resumed = new DiscoveryStart(config, setup).resume();
             if (resumed.isPresent()) {
                 return resumed.get();
             }
@@ -81,20 +81,23 @@ final class ClusterStart {
                 return role.get();
             }
         }
-        return config.joining() ? joined(config, tls) : founded(config, tls);
+        return config.joining() ? joined(config, tls) : founded(config, setup);
     }
 
-    private static StartRole founded(ServerConfig config, ClientTls tls) throws StartFailure, InterruptedException {
+    private static StartRole founded(ServerConfig config, ServerTlsSetup tls)
+            throws StartFailure, InterruptedException {
         return switch (config.source()) {
             case ClusterSource.Listed listed -> {
-                refuseIfBootstrapped(config, listed.cluster(), tls);
+                refuseIfBootstrapped(config, listed.cluster(), tls.toPeers());
                 yield new StartRole.Member(of(config, listed.cluster()));
             }
             case ClusterSource.Alone alone -> new StartRole.Member(of(config, alone.cluster()));
             case ClusterSource.Discovery _, ClusterSource.Token _ -> new DiscoveryStart(config, tls).bootstrap();
             case ClusterSource.DnsRecords recorded -> {
                 InitialCluster cluster = lookUp(config, recorded);
-                refuseIfBootstrapped(config, cluster, tls);
+                refuseIfBootstrapped(config, cluster, tls.toPeers());
+                new DiscoveryStart(config, tls)
+                        .requireAgreement(cluster, cluster.named(config.name()).orElseThrow());
                 yield new StartRole.Member(of(config, cluster));
             }
             case ClusterSource.V04Peers peers -> MachineStart.find(config.member(0), peers);

@@ -38,6 +38,11 @@ final class ConditionReporter {
         }
     }
 
+    /// Reports why the server is not ready yet.
+    static void waiting(String cause) {
+        SystemdNotice.status(new ServiceCondition(Level.WAITING, cause).line());
+    }
+
     private static void report(RunningServer server) {
         String last = "";
         Deadline renewal = Deadline.in(RENEWAL);

@@ -45,6 +45,7 @@ final class DiscoveryFailure {
                                 "please check (cURL) the discovery token for more information.",
                                 "please do not reuse the discovery token and generate a new one to bootstrap the"
                                         + " cluster.");
+                    case UNSUITABLE -> List.of(refused.advice());
                     case CLUSTER_FULL,
                             UNKNOWN_TOKEN,
                             BAD_SIZE,

@@ -2,11 +2,12 @@ package io.muster.keyspace.server;
 
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
-import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.agreement.InitialAgreement;
 import io.muster.keyspace.server.bootstrap.ClusterSource;
 import io.muster.keyspace.server.bootstrap.DiscoveryJoin;
 import io.muster.keyspace.server.bootstrap.JoinResult;
+import io.muster.keyspace.server.bootstrap.RegistrationCheck;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.config.ServerMode;
@@ -16,6 +17,7 @@ import io.muster.member.cluster.Membership;
 import io.muster.member.cluster.PeerProbe;
 import io.muster.member.cluster.PublishedCluster;
 import io.muster.member.cluster.RunningCluster;
+import io.muster.storage.AgreementFile;
 import io.muster.storage.RegistrationFile;
 import io.muster.storage.UnusableDataDir;
 import java.nio.file.Files;
@@ -34,10 +36,10 @@ final class DiscoveryStart {
     private static final Logger LOG = LoggerFactory.getLogger(DiscoveryJoin.class);
 
     private final ServerConfig config;
-    private final ClientTls tls;
+    private final ServerTlsSetup tls;
     private final RegistrationFile file;
 
-    DiscoveryStart(ServerConfig config, ClientTls tls) {
+    DiscoveryStart(ServerConfig config, ServerTlsSetup tls) {
         this.config = config;
         this.tls = tls;
         this.file = new RegistrationFile(config.dataDir());
@@ -57,6 +59,7 @@ final class DiscoveryStart {
                         throw new StartFailure(objection.get());
                     }
                 }
+                requireAgreement(initial, self);
                 updateAddress(initial, self).ifPresent(new PeerUrlUpdate(config, self)::advise);
                 yield member(initial, self);
             }
@@ -80,7 +83,7 @@ final class DiscoveryStart {
             return Optional.empty();
         }
         MemberInfo self = registered(initial);
-        if (objection(initial, self, true).isPresent()) {
+        if (objection(initial, self, true).isPresent() || !agrees(initial, self)) {
             return Optional.empty();
         }
         Optional<String> failure = updateAddress(initial, self);
@@ -90,6 +93,34 @@ final class DiscoveryStart {
         }
         failure.ifPresent(new PeerUrlUpdate(config, self)::advise);
         return Optional.of(member(initial, self));
+    }
+
+    /// With a cluster secret, waits until the members of a discovered list have confirmed it.
+    void requireAgreement(InitialCluster initial, MemberInfo self) throws StartFailure, InterruptedException {
+        if (!agrees(initial, self)) {
+            throw new StartFailure(DiscoveryFailure.ofLostMember(config, self, "has already been bootstrapped"));
+        }
+    }
+
+    private boolean agrees(InitialCluster initial, MemberInfo self) throws StartFailure, InterruptedException {
+        if (config.tls().secret().isEmpty()) {
+            return true;
+        }
+        // While this server was down, the others may have formed the cluster and moved.
+        List<String> hints = new AgreementFile(config.dataDir()).exists()
+                ? ClusterLookup.published(config, ClusterLookup.ATTEMPTS)
+                        .map(PublishedCluster::peerUrls)
+                        .orElse(List.of())
+                : List.of();
+        return new InitialAgreement(config, initial, self).await(tls.peers(), tls.toPeers(), hints);
+    }
+
+    // A registration that the agreement would refuse makes the token useless.
+    private RegistrationCheck registrationCheck() {
+        return config.tls()
+                .secret()
+                .map(secret -> RegistrationCheck.withSecret(secret.clusterSize(), config.peerUrls()))
+                .orElse(RegistrationCheck.NONE);
     }
 
     private Set<String> ownIds() throws StartFailure {
@@ -103,13 +134,21 @@ final class DiscoveryStart {
     private JoinResult register() throws StartFailure, InterruptedException {
         try {
             if (!(config.source() instanceof ClusterSource.Discovery(String url, String proxy))) {
-                return TokenDiscovery.join(config, (ClusterSource.Token) config.source());
+                return TokenDiscovery.join(config, (ClusterSource.Token) config.source(), registrationCheck());
             }
             if (proxy != null) {
                 LOG.info("using proxy \"{}\"", BootstrapHttp.proxyUrl(proxy));
             }
             try (WebClient http = BootstrapHttp.open(Optional.ofNullable(proxy))) {
-                return DiscoveryJoin.join(http, Thread::sleep, LOG::info, url, config.name(), config.peerUrls(), file);
+                return DiscoveryJoin.join(
+                        http,
+                        Thread::sleep,
+                        LOG::info,
+                        url,
+                        config.name(),
+                        config.peerUrls(),
+                        file,
+                        registrationCheck());
             }
         } catch (IllegalArgumentException | UnusableDataDir e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
@@ -181,7 +220,7 @@ final class DiscoveryStart {
         List<MemberInfo> others = new ArrayList<>(initial.members());
         published.ifPresent(cluster -> others.addAll(cluster.members()));
         others.removeIf(member -> member.id() == self.id());
-        try (WebClient http = BootstrapHttp.toPeers(tls)) {
+        try (WebClient http = BootstrapHttp.toPeers(tls.toPeers())) {
             return PeerProbe.responding(PeerProbe.all(http, others)).stream()
                     .map(PeerProbe.Responding::cluster)
                     .filter(cluster -> cluster.clusterId() == initial.clusterId())

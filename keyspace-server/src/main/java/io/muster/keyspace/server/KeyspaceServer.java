@@ -15,6 +15,7 @@ import io.muster.host.process.SystemdNotice;
 import io.muster.http.crypto.NativeProvider;
 import io.muster.http.server.ClientSockets;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.config.Invocation;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis.Problem;
@@ -311,7 +312,8 @@ public final class KeyspaceServer implements RunningServer {
         if (Storage.hasV3(config.dataDir())) {
             ClassPreloader.startV3();
         }
-        try (RunningServer server = RunningServer.start(config)) {
+        try (RunningServer server =
+                StartProgress.observe(ConditionReporter::waiting, () -> RunningServer.start(config))) {
             ConditionReporter.start(server);
             SystemdNotice.ready();
             if (TlsPolicy.isSecure(config.addresses().listenOutside())

@@ -20,19 +20,24 @@ import java.util.Optional;
 
 /// Whether a proxy reaches its cluster and, if it was meant to be a member, whether the cluster lacks one. It asks the
 /// peer ports, which need no user.
-record ProxyCondition(ServerConfig config, ClusterFile file, ClientTls tls) {
+///
+/// @param known the peer URLs with which the proxy has started
+record ProxyCondition(ServerConfig config, ClusterFile file, List<String> known, ClientTls tls) {
     ServiceCondition get() throws InterruptedException {
         boolean fallback = config.proxy().fallback();
         String role = fallback ? "this server runs as a proxy, because its cluster was full" : "this server is a proxy";
         try (WebClient http = BootstrapHttp.toPeers(tls)) {
+            List<String> failures = new ArrayList<>();
             // The file exists once a member has responded.
-            Optional<RunningCluster> cluster =
-                    RunningCluster.ask(http, file.read().orElse(List.of()), _ -> {});
-            if (cluster.isEmpty()) {
+            Optional<List<String>> saved = file.read();
+            Optional<RunningCluster> cluster = RunningCluster.ask(http, saved.orElse(known), failures::add);
+            if (cluster.isEmpty() || saved.isEmpty()) {
                 return new ServiceCondition(
                         fallback ? Level.FAILED : Level.WAITING,
-                        role
-                                + ", and it reaches no member; start the members, or check the network and the peer certificates");
+                        role + ", and it reaches no member; start the members, or check the network and "
+                                + (config.tls().secret().isPresent()
+                                        ? "the cluster secret " + failures
+                                        : "the peer certificates"));
             }
             return fallback ? ofFallback(role, http, cluster.get()) : new ServiceCondition(Level.OK, role);
         } catch (IOException e) {

@@ -104,7 +104,7 @@ public final class ProxyServer implements RunningServer {
         return new ProxyServer(
                 config,
                 port,
-                new ProxyCondition(config, file, tls.toPeers()),
+                new ProxyCondition(config, file, known, tls.toPeers()),
                 secret,
                 config.tls().secret().map(given -> poll(config, given, endpoints, revocations)));
     }

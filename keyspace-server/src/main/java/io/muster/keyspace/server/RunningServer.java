@@ -87,7 +87,7 @@ public sealed interface RunningServer extends AutoCloseable permits KeyspaceServ
                 return startProxy(config, tls, sockets, machine);
             }
             ClientSockets.checkPeers(config.addresses().listenPeers());
-            return switch (ClusterStart.find(config, tls.toPeers())) {
+            return switch (ClusterStart.find(config, tls)) {
                 case StartRole.Member(Membership membership, Optional<ClusterMode> inherited) -> {
                     ProxyConversion.clear(config.dataDir());
                     MemberMode own = isNew

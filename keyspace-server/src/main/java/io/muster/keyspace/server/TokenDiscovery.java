@@ -9,6 +9,7 @@ import io.muster.keyspace.server.bootstrap.DiscoveryEtcd;
 import io.muster.keyspace.server.bootstrap.EtcdPublicationSlot;
 import io.muster.keyspace.server.bootstrap.JoinResult;
 import io.muster.keyspace.server.bootstrap.PublicationSlot;
+import io.muster.keyspace.server.bootstrap.RegistrationCheck;
 import io.muster.keyspace.server.bootstrap.TokenJoin;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.member.cluster.InitialCluster;
@@ -26,8 +27,9 @@ final class TokenDiscovery {
     private TokenDiscovery() {}
 
     /// Registers this server, and waits for the others.
-    static JoinResult join(ServerConfig config, ClusterSource.Token source) throws StartFailure, InterruptedException {
-        return run(config, source, LOG::info, join -> join.join(new RegistrationFile(config.dataDir())));
+    static JoinResult join(ServerConfig config, ClusterSource.Token source, RegistrationCheck check)
+            throws StartFailure, InterruptedException {
+        return run(config, source, LOG::info, join -> join.join(new RegistrationFile(config.dataDir()), check));
     }
 
     /// Waits for the founders without registering.

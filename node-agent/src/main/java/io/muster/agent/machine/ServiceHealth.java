@@ -53,6 +53,10 @@ public final class ServiceHealth {
             if (state.isUp() && !state.isAlias()) {
                 checks.add(units.ofEnabled(unit));
             }
+            if (state.isStarting()) {
+                ServiceCondition.parse(state.statusText())
+                        .ifPresent(cause -> checks.add(new Health.Waiting(cause.text())));
+            }
             if (state.isActive() && state.isRunning() && !state.isAlias()) {
                 runs = true;
                 checks.addAll(frozen(unit, state).map(List::of).orElseGet(() -> ofServer(unit, state)));

@@ -30,6 +30,11 @@ record UnitState(
         return active.equals("active") || active.equals("reloading");
     }
 
+    /// Whether its program runs, and has not reported readiness yet.
+    boolean isStarting() {
+        return sub.equals("start");
+    }
+
     boolean isRunning() {
         return sub.equals("running");
     }

@@ -123,7 +123,9 @@ public record RunningCluster(
         return members.stream().anyMatch(member -> !member.name().isEmpty());
     }
 
-    static RunningCluster ask(WebClient http, String url, Duration patience) throws IOException, InterruptedException {
+    /// Asks the member at one peer URL.
+    public static RunningCluster ask(WebClient http, String url, Duration patience)
+            throws IOException, InterruptedException {
         WebResponse<byte[]> answer =
                 http.send(WebRequest.get(URI.create(url + "/members")).within(patience));
         if (answer.status() != 200) {

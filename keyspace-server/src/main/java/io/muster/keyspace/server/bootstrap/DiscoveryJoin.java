@@ -72,9 +72,10 @@ public final class DiscoveryJoin {
             String url,
             String name,
             List<String> peerUrls,
-            RegistrationFile own)
+            RegistrationFile own,
+            RegistrationCheck check)
             throws InterruptedException {
-        return run(http, sleeper, notice, url, name, peerUrls, join -> join.join(own));
+        return run(http, sleeper, notice, url, name, peerUrls, join -> join.join(own, check));
     }
 
     /// Waits until the founders are known without registering, as a proxy does. The parameters are those of
@@ -129,7 +130,7 @@ public final class DiscoveryJoin {
         }
     }
 
-    private Joined join(RegistrationFile own) throws InterruptedException, Stop {
+    private Joined join(RegistrationFile own, RegistrationCheck check) throws InterruptedException, Stop {
         RegisteredPeers before = list();
         Optional<String> earlier = before.first(own.ids());
         if (earlier.isPresent()) {
@@ -139,6 +140,10 @@ public final class DiscoveryJoin {
         } else if (before.has(self.hexId())) {
             throw new Stop(refusals.duplicateId(self));
         } else {
+            Optional<Refused> refusal = check.refusal(before.size());
+            if (refusal.isPresent()) {
+                throw new Stop(refusal.get());
+            }
             appear(register(own));
         }
         while (true) {

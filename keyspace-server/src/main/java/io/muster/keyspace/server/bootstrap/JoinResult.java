@@ -37,6 +37,8 @@ public sealed interface JoinResult {
         UNKNOWN_TOKEN,
         /// The token's size is not a positive number.
         BAD_SIZE,
+        /// The [RegistrationCheck] has failed, so the token is unchanged.
+        UNSUITABLE,
         /// A founder's registration does not have the form `name=peer-url`.
         BAD_REGISTRATION,
         /// The URL does not lead to a discovery service.

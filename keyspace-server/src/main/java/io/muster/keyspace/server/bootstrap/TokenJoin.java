@@ -81,7 +81,7 @@ public final class TokenJoin implements AutoCloseable {
     /// Registers this member, and waits for the others.
     ///
     /// @param own as for [DiscoveryJoin#join]. It gets no ID from a full token, whose members may have run
-    public JoinResult join(RegistrationFile own) throws InterruptedException {
+    public JoinResult join(RegistrationFile own, RegistrationCheck check) throws InterruptedException {
         return run(() -> {
             RegisteredPeers roster = list();
             Optional<String> earlier = roster.first(own.ids());
@@ -89,6 +89,10 @@ public final class TokenJoin implements AutoCloseable {
             if (earlier.isPresent()) {
                 peers.resume(id);
             } else if (!roster.isComplete()) {
+                Optional<Refused> refusal = check.refusal(roster.size());
+                if (refusal.isPresent()) {
+                    throw new Stop(refusal.get());
+                }
                 own.add(id);
                 register();
                 roster = list();

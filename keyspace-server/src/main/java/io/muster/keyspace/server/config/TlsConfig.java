@@ -38,6 +38,11 @@ public record TlsConfig(
                 .orElseGet(() -> outgoing(peers));
     }
 
+    /// What the operator must check after a TLS failure between peers.
+    public String peerSettingsName() {
+        return secret.isPresent() ? "the cluster secret" : "the --peer-* TLS flags";
+    }
+
     /// The files for outgoing connections, which may be none.
     public static TlsFiles outgoing(TlsSettings settings) {
         return Objects.requireNonNullElse(settings.outgoing(), new TlsFiles(null, null, List.of()));

@@ -16,6 +16,7 @@ import io.muster.member.cluster.InitialCluster;
 import io.muster.member.cluster.JoinProtocol.Applicant;
 import io.muster.member.cluster.JoinProtocol.Candidate;
 import io.muster.member.cluster.PeerProbe;
+import io.muster.storage.AgreementFile;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -51,6 +52,9 @@ public final class AutoJoin {
         if (members.isEmpty()) {
             if (listed) {
                 requireBootstrappable(config, initial, seen);
+            } else if (needsAgreement(config) && config.mode() == ServerMode.MEMBER) {
+                // The bootstrap would only report that the token is full.
+                refuseTlsFailure(config, seen);
             }
             LOG.info("--join=auto found no running cluster {}", seen.describe());
             return Optional.empty();
@@ -70,8 +74,10 @@ public final class AutoJoin {
                         .anyMatch(
                                 member -> member.id() == id && member.name().isEmpty() && !self.sharesUrlWith(member)))
                 .orElse(0L);
-        Applicant applicant =
-                Joiner.applicant(config, settings, unstarted, initial.members().size());
+        // The size of an untrusted list must not raise the cluster's target size.
+        int limit = needsAgreement(config) ? config.tls().secret().orElseThrow().clusterSize() : Integer.MAX_VALUE;
+        Applicant applicant = Joiner.applicant(
+                config, settings, unstarted, Math.min(initial.members().size(), limit));
         return Optional.of(
                 join(config, settings, seen, listed || members.stream().anyMatch(self::matches), applicant, tls));
     }
@@ -113,12 +119,25 @@ public final class AutoJoin {
                     + " is registered with another peer URL, and no member responds " + seen.describe()
                     + "; start the members, or name their client URLs in --join");
         }
+        // Members listed in the DNS come here at their first start too. The agreement waits for a peer that fails.
+        if (!needsAgreement(config) || isDiscovered(config)) {
+            refuseTlsFailure(config, seen);
+        }
+    }
+
+    private static void refuseTlsFailure(ServerConfig config, Sighting seen) throws StartFailure {
         if (seen.probes().stream()
                 .anyMatch(probe -> probe instanceof PeerProbe.Unverified found
                         && found.reason().startsWith("TLS"))) {
-            throw new StartFailure("cannot join: cannot tell whether the cluster runs " + seen.describe()
-                    + "; correct the --peer-* TLS flags");
+            throw new StartFailure("cannot join: cannot tell whether the cluster runs " + seen.describe() + "; correct "
+                    + config.tls().peerSettingsName());
         }
+    }
+
+    private static boolean needsAgreement(ServerConfig config) {
+        return config.tls().secret().isPresent()
+                && !config.joining()
+                && !(config.source() instanceof ClusterSource.Listed);
     }
 
     private static boolean isDiscovered(ServerConfig config) {
@@ -130,6 +149,9 @@ public final class AutoJoin {
         Optional<MemberInfo> founder = initial.named(config.name());
         Candidate self = new Candidate(config.name(), config.peerUrls());
         if (founder.isEmpty() || config.source() instanceof ClusterSource.Discovery) {
+            return false;
+        }
+        if (needsAgreement(config) && !new AgreementFile(config.dataDir()).exists()) {
             return false;
         }
         List<MemberInfo> own = members.stream()

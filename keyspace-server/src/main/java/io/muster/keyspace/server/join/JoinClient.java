@@ -1,5 +1,6 @@
 package io.muster.keyspace.server.join;
 
+import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.UnusableTls;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.RequestFailure;
@@ -32,6 +33,7 @@ final class JoinClient implements AutoCloseable {
     private static final int MAX_BYTES = 1 << 20;
 
     private final WebClient http;
+    private final boolean hasSecret;
     private final Map<String, String> headers;
 
     /// A request that has failed at one endpoint.
@@ -69,6 +71,7 @@ final class JoinClient implements AutoCloseable {
         } catch (UnusableTls e) {
             throw new StartFailure("cannot use the TLS files of --join: " + e.line(), e);
         }
+        hasSecret = settings.tls() instanceof SecretTls;
         byte[] login = settings.login().getBytes(StandardCharsets.UTF_8);
         headers = login.length == 0
                 ? Map.of()
@@ -112,7 +115,7 @@ final class JoinClient implements AutoCloseable {
             }
             return JoinProtocol.read(response.body(), type);
         } catch (RequestFailure e) {
-            String hint = e.isUnreachable() || e.isLate()
+            String hint = e.isUnreachable() || e.isLate() || hasSecret
                     ? ""
                     : "; check the URL's scheme, --join-cacert, --join-cert and --join-key";
             throw new Declined(endpoint, e.reason() + hint, 503);
@@ -121,10 +124,11 @@ final class JoinClient implements AutoCloseable {
         }
     }
 
-    private static String reason(WebResponse<byte[]> response) {
+    private String reason(WebResponse<byte[]> response) {
         return switch (response.status()) {
             case 401 ->
-                "insufficient credentials; set --join-user (ETCD_JOIN_USER) to name:password of a user with the root role, or --join-cert to that user's certificate";
+                "insufficient credentials; set --join-user (ETCD_JOIN_USER) to name:password of a user with the root role"
+                        + (hasSecret ? "" : ", or --join-cert to that user's certificate");
             case 404, 405 -> "it does not support --join; name the client URL of a current Muster member";
             default -> MessageJson.read(response.body()).orElse("HTTP status " + response.status());
         };

@@ -5,6 +5,7 @@ import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.membership.ClusterMode;
 import io.muster.keyspace.membership.MemberInfo;
+import io.muster.keyspace.server.bootstrap.StartProgress;
 import io.muster.keyspace.server.bootstrap.StartRole;
 import io.muster.keyspace.server.config.JoinSettings;
 import io.muster.keyspace.server.config.ServerConfig;
@@ -203,7 +204,7 @@ public final class Joiner implements AutoCloseable {
         if (responding.isEmpty()) {
             return refuseIfLasting("no member responds on its peer URL "
                     + probes.stream().map(PeerProbe::describe).toList()
-                    + "; check the network and the --peer-* TLS flags");
+                    + "; check the network and " + config.tls().peerSettingsName());
         }
         // During an upgrade, only some members know the mode.
         ClusterMode mode =
@@ -284,6 +285,7 @@ public final class Joiner implements AutoCloseable {
         if (changed || now - loggedAt > LOG_INTERVAL.toNanos()) {
             loggedAt = now;
             LOG.warn("waiting to join: {}", reason);
+            StartProgress.report("waiting to join: " + reason);
         }
         return now - stateSince >= GRACE.toNanos();
     }

@@ -132,7 +132,10 @@ public final class MembershipClient implements AutoCloseable {
                 if (e.denied) {
                     throw new RequestRefused(
                             endpoint + ": insufficient credentials; name a user with the root role in"
-                                    + " --user or ETCD_JOIN_USER, or that user's certificate in ETCD_JOIN_CERT and ETCD_JOIN_KEY",
+                                    + " --user or ETCD_JOIN_USER"
+                                    + (config.tls().secret().isPresent()
+                                            ? ""
+                                            : ", or that user's certificate in ETCD_JOIN_CERT and ETCD_JOIN_KEY"),
                             false);
                 }
                 if (e.conflict) {

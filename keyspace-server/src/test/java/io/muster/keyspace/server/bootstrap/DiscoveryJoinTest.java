@@ -214,8 +214,15 @@ class DiscoveryJoinTest {
             }
         };
 
-        JoinResult result =
-                DiscoveryJoin.join(http, pauser, notices::add, url, "n1", List.of("http://127.0.0.1:24381"), file());
+        JoinResult result = DiscoveryJoin.join(
+                http,
+                pauser,
+                notices::add,
+                url,
+                "n1",
+                List.of("http://127.0.0.1:24381"),
+                file(),
+                RegistrationCheck.NONE);
         later[0].close();
 
         assertEquals(Reason.BAD_SIZE, assertInstanceOf(Refused.class, result).reason());
@@ -347,7 +354,14 @@ class DiscoveryJoinTest {
         assertThrows(
                 InterruptedException.class,
                 () -> DiscoveryJoin.join(
-                        http, powerLoss, notices::add, service.url(), "n1", List.of("http://127.0.0.1:24381"), file()));
+                        http,
+                        powerLoss,
+                        notices::add,
+                        service.url(),
+                        "n1",
+                        List.of("http://127.0.0.1:24381"),
+                        file(),
+                        RegistrationCheck.NONE));
 
         assertJoined(N1);
     }
@@ -388,7 +402,14 @@ class DiscoveryJoinTest {
 
     private JoinResult join(String url) throws InterruptedException {
         return DiscoveryJoin.join(
-                http, pauses::add, notices::add, url, "n1", List.of("http://127.0.0.1:24381"), file());
+                http,
+                pauses::add,
+                notices::add,
+                url,
+                "n1",
+                List.of("http://127.0.0.1:24381"),
+                file(),
+                RegistrationCheck.NONE);
     }
 
     private void assertJoined(String members) throws InterruptedException {

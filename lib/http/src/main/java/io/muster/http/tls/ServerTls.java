@@ -222,8 +222,15 @@ public final class ServerTls {
         }
     }
 
-    private static void logRejection(SslHandshakeListener.Event event, Throwable failure) {
-        LOG.info("TLS handshake error from {}: {}", event.getEndPoint().getRemoteSocketAddress(), Reason.of(failure));
+    private void logRejection(SslHandshakeListener.Event event, Throwable failure) {
+        String reason = Reason.of(failure);
+        // A client verifies the server first, so one with another secret never shows its certificate.
+        if (files instanceof SecretTls
+                && (reason.contains("alert: certificate_unknown") || reason.contains("alert: unknown_ca"))) {
+            reason +=
+                    "; the other side has a different cluster secret or CA file, or uses an address that this server does not advertise";
+        }
+        LOG.info("TLS handshake error from {}: {}", event.getEndPoint().getRemoteSocketAddress(), reason);
     }
 
     // A reverse proxy offers both, and gRPC needs HTTP/2. Without a choice, a client goes on with what it thinks best.
