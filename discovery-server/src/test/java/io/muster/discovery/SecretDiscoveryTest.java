@@ -3,24 +3,36 @@ package io.muster.discovery;
 import static io.muster.discovery.LocalNodes.awaitVoters;
 import static io.muster.discovery.LocalNodes.founded;
 import static io.muster.discovery.LocalNodes.refusal;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.SecretRing;
+import io.muster.common.secret.SecretSettings;
+import io.muster.common.secret.SecretTls;
+import io.muster.common.tls.TlsFiles;
 import io.muster.discovery.LocalNodes.Place;
+import io.muster.http.client.RequestFailure;
+import io.muster.http.client.WebClient;
+import io.muster.http.client.WebRequest;
+import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.fixture.DnsResponder;
 import io.muster.keyspace.membership.MemberChange;
 import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.StandbyServer;
+import io.muster.member.cluster.BootstrapHttp;
 import io.muster.storage.AgreementFile;
 import io.muster.storage.DataDir;
 import io.muster.storage.Directories;
 import io.muster.testing.Eventually;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -161,6 +173,24 @@ class SecretDiscoveryTest {
         var _ = run(a, listing(a, b, c));
         var _ = run(b, liar.showing(a.registration(), b.registration(), "x=" + c.peerUrl()));
         nodes.awaitProgress(a, OTHER_LIST);
+    }
+
+    @Test
+    void aWaitingMemberRespondsOnlyToItsPeers() throws Exception {
+        var _ = run(a, listing(a, b, c), "--cluster-secret-transition");
+        nodes.awaitProgress(a, "2 of 3");
+        WebRequest request = WebRequest.get(URI.create(a.peerUrl() + "/muster/agreement"));
+        var certificate = SecretTls.ofPort(new SecretSettings(secret, false), DerivedCa.Port.PEER, List.of());
+        try (WebClient peer = BootstrapHttp.toPeers(ClientTls.of(certificate));
+                WebClient anonymous =
+                        BootstrapHttp.toPeers(ClientTls.believingAnybody(new TlsFiles(null, null, List.of())))) {
+            assertEquals(200, peer.send(request).status());
+            assertEquals(
+                    503,
+                    peer.send(WebRequest.get(URI.create(a.peerUrl() + "/members")))
+                            .status());
+            assertThrows(RequestFailure.class, () -> anonymous.send(request));
+        }
     }
 
     @Test

@@ -131,6 +131,7 @@ class ArchitectureTest {
                         "io.muster.api.v3.port",
                         "io.muster.fleetd.api",
                         "io.muster.member.peer",
+                        SERVER + "agreement",
                         SERVER + "proxy",
                         SERVER + "v04"));
 
@@ -151,7 +152,14 @@ class ArchitectureTest {
                 not(nameMatching(web + "WorkerRoute")),
                 "io\\.javalin\\.(config\\.RoutesConfig|router\\.\\w+)\\.(?!exception$).*");
         assertEquals(
-                Set.of("ApiServer", "ClientApi", "DiscoveryServer", "MonitoringPort", "PeerListener", "ProxyPort"),
+                Set.of(
+                        "AgreementPort",
+                        "ApiServer",
+                        "ClientApi",
+                        "DiscoveryServer",
+                        "MonitoringPort",
+                        "PeerListener",
+                        "ProxyPort"),
                 names(type -> type.getAccessesFromSelf().stream()
                         .map(access -> access.getTargetOwner().getName() + "." + access.getName())
                         .anyMatch(
