@@ -30,7 +30,9 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,9 +57,13 @@ class SecretRotateTest {
                 var cluster = new SecureMembers(root, 3, "--election-timeout=3000")) {
             Place proxy = cluster.startProxy();
             Place last = cluster.members.getLast();
-            String output = cluster.ok("secret rotate --endpoints=" + proxy.url());
+            String output = Eventually.await(
+                    "the proxy",
+                    Duration.ofMinutes(1),
+                    () -> cluster.ok("secret rotate --endpoints=" + proxy.url()),
+                    text -> text.contains("proxy " + proxy.name() + " at 127.0.0.1"));
             String secret = Files.readString(Path.of(cluster.secretFile + ".new"));
-            assertTrue(output.contains("proxy " + proxy.name() + " at 127.0.0.1"), output);
+
             assertEquals(cluster.ring.reveal() + secret, Files.readString(proxy.secretFile()));
             assertTrue(cluster.run("doctor").out().contains("a rotation is unfinished"));
 
@@ -181,7 +187,7 @@ class SecretRotateTest {
     void goesOnWithoutADeadProxyWhichFollowsLater() throws Exception {
         try (var cluster = new SecureMembers(root, 1)) {
             Place proxy = cluster.startProxy();
-            cluster.ok("secret rotate");
+            Eventually.await("the proxy", () -> cluster.ok("secret rotate").contains(proxy.name()));
             cluster.stop(proxy);
             CommandLine abort = cluster.run("secret rotate --abort");
             assertEquals(0, abort.exitCode(), abort.err());
@@ -190,6 +196,23 @@ class SecretRotateTest {
             cluster.ok("secret rotate");
             cluster.start(proxy, "--proxy=on");
             Eventually.await("the second rotation", () -> Files.mismatch(proxy.secretFile(), cluster.secretFile) < 0);
+        }
+    }
+
+    @Test
+    void rotatesAFileThatAllShare() throws Exception {
+        try (var cluster = new SecureMembers(root, 2)) {
+            for (Place member : cluster.members) {
+                Files.move(
+                        Files.createSymbolicLink(root.resolve("link"), cluster.secretFile),
+                        member.secretFile(),
+                        StandardCopyOption.ATOMIC_MOVE);
+            }
+            cluster.ok("secret rotate");
+            String secret = Files.readString(Path.of(cluster.secretFile + ".new"));
+            cluster.ok("secret rotate --finish");
+            assertEquals(secret, Files.readString(cluster.secretFile));
+            cluster.ok("put k v");
         }
     }
 

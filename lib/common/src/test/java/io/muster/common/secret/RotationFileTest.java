@@ -3,6 +3,7 @@ package io.muster.common.secret;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.secret.Rotation.Stage;
@@ -80,6 +81,15 @@ class RotationFileTest {
         file.catchUp(added.at(Stage.FINISHED));
         Files.writeString(path, both.reveal());
         assertManual();
+    }
+
+    @Test
+    void rootLeavesTheFilesToTheirOwner() throws IOException {
+        assumeTrue("root".equals(System.getProperty("user.name")));
+        Files.setAttribute(path, "unix:uid", 4321);
+        take(Stage.ADDED);
+        assertEquals(4321, Files.getAttribute(path, "unix:uid"));
+        assertEquals(4321, Files.getAttribute(file.sibling(".rotation"), "unix:uid"));
     }
 
     private void assertManual() {
