@@ -14,6 +14,7 @@ import io.muster.cloudconfig.rules.Deployment;
 import io.muster.cloudconfig.rules.FileRules;
 import io.muster.cloudconfig.rules.ForeignKeys;
 import io.muster.cloudconfig.rules.IgnoredFileKeys;
+import io.muster.cloudconfig.rules.OpenClusterRules;
 import io.muster.cloudconfig.rules.OptionValues;
 import io.muster.cloudconfig.rules.UnsetAddresses;
 import io.muster.cloudconfig.schema.OptionSection;
@@ -46,6 +47,15 @@ public final class CloudConfigParser {
     public static Report check(UserData data, Scope scope, Deployment deployment) {
         Report.Builder report = new Report.Builder();
         new DocumentReader(scope, deployment, report).read(data);
+        return report.build();
+    }
+
+    /// Like [#check], and warns about an open cluster. On a machine, the member reports that from its real settings.
+    public static Report validate(UserData data, Scope scope, Deployment deployment) {
+        Report.Builder report = new Report.Builder();
+        new DocumentReader(scope, deployment, report)
+                .read(data)
+                .ifPresent(document -> OpenClusterRules.check(document, report));
         return report.build();
     }
 

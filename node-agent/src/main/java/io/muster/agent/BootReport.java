@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The report of a boot: a JSON object for programs, lines for people.
@@ -142,6 +143,11 @@ record BootReport(
 
     BootReport withState(String newState, String why) {
         return new BootReport(newState, source, started, finished, findings, steps, why, member, discovery, run);
+    }
+
+    BootReport withMoreFindings(List<String> more) {
+        List<String> all = Stream.concat(findings.stream(), more.stream()).toList();
+        return new BootReport(state, source, started, finished, all, steps, message, member, discovery, run);
     }
 
     boolean hasAppliedAnything() {

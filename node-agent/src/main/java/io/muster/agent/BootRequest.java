@@ -21,6 +21,7 @@ import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.FindingCode;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///     is inspected
 record BootRequest(
         String source,
+        Optional<Path> location,
         Scope scope,
         UserData data,
         CloudConfig config,
@@ -142,6 +144,7 @@ record BootRequest(
         }
         return new BootRequest(
                 source.name(),
+                source.location(),
                 scope,
                 data,
                 merge(

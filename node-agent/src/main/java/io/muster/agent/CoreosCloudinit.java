@@ -1,9 +1,12 @@
 package io.muster.agent;
 
 import io.muster.agent.datasource.Datasource;
+import io.muster.cloudconfig.CloudConfigParser;
+import io.muster.cloudconfig.Scope;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.report.Finding;
 import io.muster.cloudconfig.report.FindingCode;
+import io.muster.cloudconfig.rules.Deployment;
 import io.muster.common.flags.FlagScanner;
 import io.muster.host.process.ProductVersion;
 import java.io.IOException;
@@ -94,11 +97,11 @@ final class CoreosCloudinit {
         // coreos-cloudinit accepts Ignition configs and units that the machine may lack
         List<Finding> findings = fetched.data() instanceof UserData.Ignition
                 ? List.of()
-                : fetched.data().report().findings().stream()
+                : CloudConfigParser.validate(fetched.data(), Scope.ALL, Deployment.UNKNOWN).findings().stream()
                         .filter(finding -> finding.code() != FindingCode.MISSING_UNIT)
                         .toList();
         findings.forEach(this::print);
-        return findings.isEmpty() ? 0 : 1;
+        return findings.stream().anyMatch(Finding::affectsExitCode) ? 1 : 0;
     }
 
     /// Prints a finding like coreos-cloudinit: the time, then its own words where it has a message.

@@ -3,6 +3,7 @@ package io.muster.agent;
 import io.muster.agent.machine.Machine;
 import io.muster.agent.machine.SavedOptions;
 import io.muster.agent.machine.StaleServices;
+import io.muster.agent.machine.UserDataCopies;
 import io.muster.cloudconfig.UserData;
 import io.muster.cloudconfig.plan.Plan;
 import io.muster.cloudconfig.plan.Step;
@@ -88,7 +89,7 @@ record LiveRun(TargetSystem target, InstantSource clock, PrintWriter out) {
 
     private BootReport apply(BootRequest request, Plan plan, Machine machine, BootReport running, SourceOptions how)
             throws CommandFailed, IOException {
-        BootReport planned = running.planned(request, plan);
+        BootReport planned = running.planned(request, plan).withMoreFindings(protectCopies(request));
         save(planned);
         out.println("plan: " + plan.summary());
         PlanRun run = how.isUnattended()
@@ -106,6 +107,18 @@ record LiveRun(TargetSystem target, InstantSource clock, PrintWriter out) {
         run.requireSuccess();
         request.requireSound(how);
         return report;
+    }
+
+    /// Runs before any login is created. User-data that could not be parsed may have a secret too.
+    private List<String> protectCopies(BootRequest request) throws IOException {
+        if (request.config().clusterSecret() == null
+                && request.userDataError().isEmpty()
+                && !UserDataCopies.hasSecret(request.data())) {
+            return List.of();
+        }
+        List<String> warnings = new UserDataCopies(target.disk(), target.host()).protect(request.location());
+        warnings.forEach(out::println);
+        return warnings;
     }
 
     private Optional<String> unappliedIgnition(BootRequest request) throws IOException {

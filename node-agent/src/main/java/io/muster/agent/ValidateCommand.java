@@ -34,7 +34,9 @@ record ValidateCommand(ValidateArguments arguments, PrintWriter out) {
         if (files.stream().anyMatch(file -> file.report().count(Severity.ERROR) > 0)) {
             return 1;
         }
-        boolean warned = files.stream().anyMatch(file -> file.report().count(Severity.WARNING) > 0);
+        boolean warned = files.stream()
+                .flatMap(file -> file.report().findings().stream())
+                .anyMatch(finding -> finding.severity() == Severity.WARNING && finding.affectsExitCode());
         return warned && arguments.strict() ? 2 : 0;
     }
 
@@ -59,7 +61,7 @@ record ValidateCommand(ValidateArguments arguments, PrintWriter out) {
     }
 
     private Report check(UserData data) throws CommandFailed {
-        return CloudConfigParser.check(
+        return CloudConfigParser.validate(
                 data, arguments.scope(), new Deployment(arguments.addresses(), arguments.machines(), tokenSize(data)));
     }
 

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.agent.machine.MemberHost;
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.SecretRing;
 import io.muster.common.tls.TlsFiles;
 import io.muster.http.tls.SelfSigned;
 import io.muster.keyspace.server.proxy.ClusterFile;
@@ -20,7 +23,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +124,31 @@ class LeaveAndJoinTest {
         }
         join(leaving);
         assertPrinted("already runs member");
+    }
+
+    @Test
+    void leavesAndReturnsWithOnlyAClusterSecret() throws Exception {
+        var ring = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())));
+        Path file = Files.writeString(directory.resolve("secret"), ring.reveal());
+        stop();
+        http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(ring.issue(new CertifiedClient.Holder(), Instant.now(), TIMEOUT)
+                        .context(_ -> {}))
+                .build();
+        for (MemberHost host : hosts) {
+            host.configure(file, cluster);
+            host.start();
+        }
+        for (MemberHost host : hosts) {
+            Eventually.await(
+                    "a write", () -> send(host, "PUT", "/v2/keys/a?value=2", "").statusCode() < 300);
+        }
+
+        leave(c);
+        assertPrinted("the cluster secret stays in " + file);
+        join(c);
+        assertPrinted("voters: 3, target size: 3");
     }
 
     @Test

@@ -40,6 +40,17 @@ class MemberBootTest extends BootFixture {
     }
 
     @Test
+    void passwordsOfFleetAndLocksmithArePrivate() throws Exception {
+        bootFromDrive("coreos: {fleet: {etcd-password: hush}, locksmith: {etcd-password: hush}}\n");
+        for (String unit : List.of("fleet", "locksmithd")) {
+            String file = PASSWORDS.replace("etcd2", unit);
+            assertEquals("[Service]\nEnvironmentFile=/" + file + "\n", read(DROP_IN.replace("etcd2", unit)));
+            assertTrue(read(file).endsWith("_ETCD_PASSWORD=\"hush\"\n"));
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(disk.resolve(file))));
+        }
+    }
+
+    @Test
     void planDoesNotShowPasswords() throws Exception {
         write(
                 "user-data",

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MemberEnvironmentTest {
-    private static final MachineState FACTS = new MachineState("web1", Set.of(), "0123", null, null, null, Set.of());
+    private static final MachineState FACTS =
+            new MachineState("web1", Set.of(), "0123", null, null, null, Set.of(), false);
 
     @TempDir
     private Path disk;

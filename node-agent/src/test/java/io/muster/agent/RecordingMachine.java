@@ -21,7 +21,7 @@ final class RecordingMachine implements Machine {
 
     @Override
     public MachineState state() {
-        return new MachineState("localhost", Set.of("core"), "0123", null, null, null, Set.of());
+        return new MachineState("localhost", Set.of("core"), "0123", null, null, null, Set.of(), false);
     }
 
     @Override

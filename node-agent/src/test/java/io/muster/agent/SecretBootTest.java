@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.secret.LocalTls;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +106,52 @@ class SecretBootTest extends BootFixture {
         assertTrue(plan.output().contains("save the cluster secret"), plan::toString);
         assertFalse(plan.toString().contains("MUSTER1"), plan::toString);
         assertFalse(exists(FILE));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"#cloud-config\n", "no header\n"})
+    void copiesOfTheUserDataBecomePrivate(String header) throws Exception {
+        String text = header + document(secret);
+        Map<String, String> copies = Map.of(
+                DRIVE,
+                text,
+                "var/lib/coreos-install/user_data",
+                text,
+                "var/log/cloud-init.log",
+                "bad line: " + secret.substring(0, 60),
+                "media/ovfenv/ovf-env.xml",
+                "<a v='" + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)) + "'/>");
+        for (var copy : copies.entrySet()) {
+            writePublic(copy.getKey(), copy.getValue());
+        }
+        writePublic("var/log/cloud-init-output.log", "nothing");
+        assertFalse(boot().json().contains("other users"));
+        for (String path : copies.keySet()) {
+            assertEquals("rw-------", mode(path), path);
+        }
+        assertEquals("rw-r--r--", mode("var/log/cloud-init-output.log"));
+    }
+
+    @Test
+    void copiesThatStayReadableAreReported() throws Exception {
+        writePublic(DRIVE, "#cloud-config\n" + document(secret));
+        writePublic("srv/own", "#cloud-config\ncoreos: {etcd2: {cluster-secret: " + secret + "}}");
+        write("proc/self/mounts", "/dev/sr0 /media/configdrive iso9660 ro 0 0\n");
+        host.failing("mount", "permission denied");
+        BootReport report = boot("--from-file=" + disk.resolve("srv/own"));
+        assertEquals(BootReport.APPLIED, report.state());
+        assertTrue(host.drain().contains("mount --bind -o ro /run/muster/private/%s /%<s".formatted(DRIVE)));
+        assertEquals("rw-------", mode("run/muster/private/" + DRIVE));
+        for (String path : List.of(DRIVE, "srv/own")) {
+            assertTrue(report.json().contains("can read the cluster secret in /" + path), report::json);
+        }
+    }
+
+    private void writePublic(String path, String text) throws IOException {
+        write(path, text);
+        for (Path at = disk.resolve(path); at != null && !at.equals(disk); at = at.getParent()) {
+            Files.setAttribute(at, "unix:mode", Files.isDirectory(at) ? 0755 : 0644);
+        }
     }
 
     private static String document(String value) {

@@ -1,6 +1,7 @@
 package io.muster.agent;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -162,10 +163,12 @@ class ValidateTest {
             String base = "http://127.0.0.1:" + service.getAddress().getPort();
             Files.writeString(
                     file,
-                    "#cloud-config\ncoreos: {etcd2: {discovery: '%s/0123', peer-addr: '$private_ipv4:2380'}, %s}\n"
+                    "#cloud-config\ncoreos: {etcd2: {discovery: '%s/0123', peer-addr: '$private_ipv4:2380', cluster-secret-file: /s, cluster-size: 5}, %s}\n"
                             .formatted(base, STARTED));
 
-            assertEquals(new Agent(0, "", ""), Agent.run("validate", "--machines=3", file.toString()));
+            assertFalse(Agent.run("validate", "--machines=3", file.toString())
+                    .output()
+                    .contains("discovery token"));
             assertEquals(new Agent(0, "", ""), Agent.run("validate", "--online", "--machines=5", file.toString()));
             assertTrue(Agent.run("validate", "--online", "--machines=3", file.toString())
                     .output()

@@ -167,8 +167,8 @@ public final class Planner {
             generated("/etc/hosts", hosts(config, name), "manage_etc_hosts");
         }
         config.options().forEach((section, options) -> {
-            if (!options.passwords().isEmpty()) {
-                generated(section.passwordFile(), options.passwords(), SECRET, "coreos." + section.key());
+            if (!options.passwords(state.live()).isEmpty()) {
+                generated(section.passwordFile(), options.passwords(state.live()), SECRET, "coreos." + section.key());
             }
         });
         ServiceOptions flannel = config.options().get(OptionSection.FLANNEL);

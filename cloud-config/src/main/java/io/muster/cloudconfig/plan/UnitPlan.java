@@ -32,7 +32,7 @@ final class UnitPlan {
 
     static List<Step> steps(CloudConfig config, MachineState state, NetworkSetup network) {
         List<Unit> units = Stream.of(
-                        config.units().stream(), localClients(config), generated(config), converted(network))
+                        config.units().stream(), localClients(config), generated(config, state), converted(network))
                 .flatMap(all -> all)
                 .toList();
         Set<String> unmasked = unmasked(units);
@@ -104,13 +104,13 @@ final class UnitPlan {
                 + unit.name());
     }
 
-    private static Stream<Unit> generated(CloudConfig config) {
+    private static Stream<Unit> generated(CloudConfig config, MachineState state) {
         Stream<Unit> services = Stream.of(
                         OptionSection.ETCD, OptionSection.ETCD2, OptionSection.FLEET, OptionSection.LOCKSMITH)
                 .map(config.options()::get)
                 .flatMap(Stream::ofNullable)
                 .filter(options -> !options.values().isEmpty())
-                .map(UnitPlan::withOptions);
+                .map(options -> withOptions(options, state));
         return Stream.concat(services, config.update() == null ? Stream.empty() : updating(config.update()));
     }
 
@@ -143,8 +143,8 @@ final class UnitPlan {
                         new Unit(file.name(), file.content(), true, false, false, null, List.of(), Planner.NETWORK));
     }
 
-    private static Unit withOptions(ServiceOptions options) {
-        DropIn dropIn = new DropIn(OptionSection.DROP_IN, options.dropIn());
+    private static Unit withOptions(ServiceOptions options, MachineState state) {
+        DropIn dropIn = new DropIn(OptionSection.DROP_IN, options.dropIn(state.live()));
         return new Unit(
                 options.section().unit(),
                 null,

@@ -56,6 +56,11 @@ public record Finding(
         return "line %d: %s: %s".formatted(at.line(), severity, original == null ? text() : Quoted.oneLine(original));
     }
 
+    /// Whether it counts for an exit code. An open cluster can be intended.
+    public boolean affectsExitCode() {
+        return code != FindingCode.OPEN_CLUSTER;
+    }
+
     /// The sentence and the remedy on one line.
     public String text() {
         return Quoted.oneLine(remedy.isEmpty() ? sentence : sentence + "; " + remedy);

@@ -72,7 +72,9 @@ public enum FindingCode {
     MEMBER_TLS("The member's TLS options are incomplete or do not fit its URLs. It does not start, or TLS does not work"
             + " as intended."),
     CLUSTER_SECRET("The cluster secret is invalid, or another setting does not work with it."),
-    EXPOSED_SECRET("The cluster secret is in a place that other users can read.");
+    EXPOSED_SECRET("The cluster secret is in a place that other users can read."),
+    OPEN_CLUSTER("The member accepts connections from the network without a certificate. Whoever can write fleet's keys"
+            + " is root on every machine that runs fleet. This warning never changes an exit code.");
 
     private final String meaning;
 

@@ -71,6 +71,9 @@ record SecretRules(DeclaredMember member, Report.Builder report) {
             warn(member.at("compat"), "compat: 0.4 cannot be combined with a cluster secret" + STOPS, "remove compat");
         }
         size(deployment);
+        document.section("coreos")
+                .flatMap(coreos -> coreos.section(OptionSection.FLEET.key()))
+                .ifPresent(this::fleetApi);
         if (member.requiresTls()) {
             options(SecretFlags.URLS)
                     .forEach(
@@ -131,6 +134,23 @@ record SecretRules(DeclaredMember member, Report.Builder report) {
                         flannel.at(),
                         "flannel connects without TLS by default, which a member with a cluster secret refuses",
                         useFiles));
+    }
+
+    /// Without these options, a TCP socket of fleet rejects every client.
+    private void fleetApi(Value.Section fleet) {
+        String remedy = "use fleetctl --tunnel, or api_certfile, api_keyfile and api_cafile instead";
+        if (fleet.values().get("api_open") instanceof Value.Flag(Position at, boolean open) && open) {
+            warn(
+                    at,
+                    "api_open bypasses the cluster secret: anyone who reaches a TCP socket of fleet can run units as root on every machine",
+                    remedy);
+        } else if (fleet.text("api_certfile").isEmpty()) {
+            fleet.text("api_token_file")
+                    .ifPresent(file -> warn(
+                            file.at(),
+                            "the cluster secret does not cover a TCP socket of fleet, so its token is sent without TLS",
+                            remedy));
+        }
     }
 
     private void plainEndpoint(Value.Section coreos, OptionSection section, String option, String remedy) {

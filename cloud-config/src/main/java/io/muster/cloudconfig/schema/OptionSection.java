@@ -47,13 +47,16 @@ public enum OptionSection {
 
     /// Whether the value of an option is a password that goes to [#passwordFile].
     public boolean isPassword(String option) {
+        if (this == FLEET || this == LOCKSMITH) {
+            return option.equals("etcd_password");
+        }
         return isMember()
                 && EtcdOptions.flagOf(option, false)
                         .filter(flag -> flag.kind() instanceof Flag.Kind.Secret)
                         .isPresent();
     }
 
-    /// The environment file with the member's passwords, which only root can read.
+    /// The environment file with the service's passwords, which only root can read.
     public String passwordFile() {
         return "/run/systemd/system/" + unit + ".d/" + PASSWORDS;
     }

@@ -38,26 +38,29 @@ public record ServiceOptions(OptionSection section, Map<String, String> values) 
         return variables;
     }
 
-    /// The text of the service's drop-in: one `Environment=` line for each option, except the member's passwords.
+    /// The text of the service's drop-in: one `Environment=` line for each option, except passwords.
     /// Any user can read such lines with `systemctl show`.
     ///
     /// Quotes, backslashes and line breaks in a value are escaped. Unescaped ones would break the unit.
-    public String dropIn() {
-        return lines("Environment=\"%s=%s\"\n", false)
+    ///
+    /// @param live false for a directory, where fleet and locksmith get the same drop-ins as from coreos-cloudinit
+    public String dropIn(boolean live) {
+        return lines("Environment=\"%s=%s\"\n", false, live)
                 .collect(Collectors.joining(
                         "",
                         "[Service]\n",
-                        passwords().isEmpty() ? "" : "EnvironmentFile=" + section.passwordFile() + "\n"));
+                        passwords(live).isEmpty() ? "" : "EnvironmentFile=" + section.passwordFile() + "\n"));
     }
 
     /// The text of [OptionSection#passwordFile]; empty without passwords.
-    public String passwords() {
-        return lines("%s=\"%s\"\n", true).collect(Collectors.joining());
+    public String passwords(boolean live) {
+        return lines("%s=\"%s\"\n", true, live).collect(Collectors.joining());
     }
 
-    private Stream<String> lines(String form, boolean secret) {
+    private Stream<String> lines(String form, boolean secret, boolean live) {
+        boolean hides = live || section.isMember();
         return values.entrySet().stream()
-                .filter(option -> isSecret(option.getKey(), option.getValue()) == secret)
+                .filter(option -> (hides && isSecret(option.getKey(), option.getValue())) == secret)
                 .map(option -> form.formatted(section.variable(option.getKey()), escaped(option.getValue())));
     }
 

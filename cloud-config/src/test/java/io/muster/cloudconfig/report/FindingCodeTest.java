@@ -42,7 +42,7 @@ class FindingCodeTest {
         assertEquals(Optional.empty(), FindingCode.of("HEADER"));
     }
 
-    /// Every code occurs in a golden document, except codes that need more than a document, or a secret.
+    /// Every code occurs in a golden document, except codes that need more than a document, a secret, or `validate`.
     @Test
     void everyCodeIsFoundInADocument() {
         String found = Golden.cases("findings").stream()
@@ -50,7 +50,7 @@ class FindingCodeTest {
                 .collect(Collectors.joining());
 
         assertEquals(
-                "address-unset cluster-size exposed-secret shared-identity too-large",
+                "address-unset cluster-size exposed-secret open-cluster shared-identity too-large",
                 Arrays.stream(FindingCode.values())
                         .map(FindingCode::toString)
                         .filter(code -> !found.contains("[" + code + "]"))

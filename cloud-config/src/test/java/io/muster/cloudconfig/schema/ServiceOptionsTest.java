@@ -34,7 +34,7 @@ class ServiceOptionsTest {
                 Environment="ETCD_CORS=c\\\\d"
                 Environment="ETCD_DATA_DIR=/x\\ny"
                 Environment="ETCD_NAME=a \\"b\\""
-                """, options.dropIn());
+                """, options.dropIn(true));
     }
 
     @Test

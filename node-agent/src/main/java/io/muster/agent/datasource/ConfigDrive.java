@@ -19,6 +19,11 @@ public record ConfigDrive(Path folder) implements Datasource {
     }
 
     @Override
+    public Optional<Path> location() {
+        return Optional.of(folder);
+    }
+
+    @Override
     public boolean isAvailable() {
         return Files.exists(folder);
     }

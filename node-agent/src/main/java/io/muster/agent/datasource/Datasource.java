@@ -1,9 +1,17 @@
 package io.muster.agent.datasource;
 
+import java.nio.file.Path;
+import java.util.Optional;
+
 /// A source of user-data and meta-data.
 public interface Datasource {
     /// The kind of the source and its address, for messages.
     String name();
+
+    /// The local file or directory that holds the user-data, if the user can name one.
+    default Optional<Path> location() {
+        return Optional.empty();
+    }
 
     /// Whether the source can be read now.
     boolean isAvailable() throws InterruptedException;

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,11 @@ public record FileSource(Path file) implements Datasource {
     @Override
     public String name() {
         return file.toString();
+    }
+
+    @Override
+    public Optional<Path> location() {
+        return Optional.of(file);
     }
 
     @Override

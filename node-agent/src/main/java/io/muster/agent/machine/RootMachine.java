@@ -84,7 +84,8 @@ public final class RootMachine implements Machine {
                 root.read("/etc/environment").orElse(null),
                 updateConf.orElse(null),
                 hosts(),
-                masked());
+                masked(),
+                false);
     }
 
     /// CoreOS resolves localhost through a second file below /usr. Other systems have only this one.

@@ -47,7 +47,7 @@ public final class SystemdMachine implements Machine {
 
     @Override
     public MachineState state() throws IOException {
-        MachineState state = files.state();
+        MachineState state = files.state().asLive();
         return files.root()
                 .read("/proc/sys/kernel/hostname")
                 .map(String::strip)

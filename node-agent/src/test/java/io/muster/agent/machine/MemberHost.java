@@ -55,6 +55,12 @@ public final class MemberHost implements CommandRunner, AutoCloseable {
                         name, dataDir(), clientUrl, peerUrl, directory, variables)));
     }
 
+    /// Like [#configure], with a cluster secret instead of the TLS files.
+    public void configure(Path secretFile, String variables) throws IOException {
+        configure("ETCD_CERT_FILE= ETCD_KEY_FILE= ETCD_TRUSTED_CA_FILE= ETCD_PEER_CERT_FILE= ETCD_PEER_KEY_FILE="
+                + " ETCD_PEER_TRUSTED_CA_FILE= ETCD_CLUSTER_SECRET_FILE=" + secretFile + " " + variables);
+    }
+
     public Path dataDir() {
         return directory.resolve("data");
     }
