@@ -1,6 +1,9 @@
 # Run as root on each machine when it is made, after variables that say what it is.
 set -euo pipefail
 
+# Vagrant would leave this script in /tmp, with the user-data and its cluster secret.
+rm -f /tmp/vagrant-shell
+
 # what a platform's image knows before user-data is looked at
 sed -i '/^COREOS_/d' /etc/environment 2>/dev/null || true
 printf 'COREOS_PRIVATE_IPV4=%s\nCOREOS_PUBLIC_IPV4=%s\n' "$address" "$address" >>/etc/environment
@@ -14,6 +17,7 @@ if ! command -v node-agent >/dev/null; then
     usermod --append --groups docker core
     # `vagrant ssh` logs in as the box's own user, who takes the role of core in the guides
     usermod --append --groups docker,fleet,systemd-journal "${SUDO_USER:-core}"
+    if getent group muster-tls >/dev/null; then usermod --append --groups muster-tls "${SUDO_USER:-core}"; fi
 fi
 
 # What the first machine's discovery service answers to GET $1, without the head.
@@ -57,7 +61,9 @@ done
 }
 
 # moved in one piece to where muster-boot-late.path waits for it
+install -m 600 /dev/null /var/lib/coreos-vagrant/draft
 base64 --decode <<<"$user_data" | sed "/^[[:space:]]*#/!s|<token>|$(cat "$kept")|g" >/var/lib/coreos-vagrant/draft
+grep -qiE 'cluster[-_]secret|MUSTER1-' /var/lib/coreos-vagrant/draft || chmod 644 /var/lib/coreos-vagrant/draft
 mv /var/lib/coreos-vagrant/draft /var/lib/coreos-vagrant/vagrantfile-user-data
 systemctl start muster-boot-late.service || true # waits for it; the status below has the result
 

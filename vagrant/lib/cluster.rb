@@ -1,6 +1,7 @@
 require 'fileutils'
 require 'open3'
 require 'securerandom'
+require_relative 'bootstrap'
 require_relative 'networks'
 require_relative 'provision'
 require_relative 'settings'
@@ -17,11 +18,12 @@ module Muster
       --tmpfs=/run:exec --tmpfs=/run/lock --volume=/sys/fs/cgroup:/sys/fs/cgroup:rw --stop-signal=SIGRTMIN+3
     ].freeze
 
-    attr_reader :settings
+    attr_reader :settings, :bootstrap
 
     def initialize(directory)
       @directory = directory
       @settings = Settings.read(directory)
+      @bootstrap = Bootstrap.new(settings, kept, exists: ids.any?)
     end
 
     def define(config)
@@ -38,10 +40,12 @@ module Muster
     def check(provider)
       return if @checked
 
+      bootstrap.check
       check_user_data(provider)
       check_network(provider) if ids.empty?
       check_image(provider)
       Subnet.keep(@directory, settings.subnet)
+      bootstrap.save
       @checked = true
     end
 
@@ -121,14 +125,16 @@ module Muster
     def give(override, number, provider)
       netmask = provider == :docker ? 24 : '255.255.255.0' # docker's provider hands on what it is given
       override.vm.network :private_network, ip: settings.address(number, provider), netmask: netmask
-      script = Provision.new(settings, provider, secret).script(number, user_data)
+      script = Provision.new(settings, provider, secret, bootstrap.size).script(number, user_data)
       override.vm.provision 'muster', type: 'shell', inline: script, privileged: true
+      hint = bootstrap.hint(settings.address(1, provider)) if number == settings.machines
+      override.vm.post_up_message = hint if hint
     end
 
     def check_user_data(provider)
       agent = agent()
       plain, ok = validate(agent, user_data)
-      rendered = UserData.fill(Provision.new(settings, provider, 'none').user_data(user_data), '0' * 32)
+      rendered = UserData.fill(Provision.new(settings, provider, 'none', bootstrap.size).user_data(user_data), '0' * 32)
       plain, ok = validate(agent, rendered, "--machines=#{settings.machines}") if ok
       raise Refused, "#{user_data_file} has errors, so no machine is started:\n#{plain}" unless ok
     end
@@ -163,14 +169,14 @@ module Muster
     end
 
     def user_data
-      File.read(user_data_file)
+      bootstrap.user_data
     end
 
     def user_data_file
-      File.join(@directory, 'user-data')
+      bootstrap.file
     end
 
-    # Kept until the last machine is destroyed.
+    # The admin secret of the discovery service. Kept until the last machine is destroyed.
     def secret
       file = File.join(kept, 'secret')
       return File.read(file) if File.exist?(file)

@@ -8,10 +8,12 @@ module Muster
     PORT = 8087
 
     # @param secret lets the machines ask the first one for their token
-    def initialize(settings, provider, secret)
+    # @param size of the token
+    def initialize(settings, provider, secret, size)
       @settings = settings
       @provider = provider
       @secret = secret
+      @size = size
     end
 
     # Where the machines find each other; its token is filled in there.
@@ -20,7 +22,9 @@ module Muster
     end
 
     def user_data(text)
-      @settings.discovery == 'own' ? UserData.new(text).with_discovery(discovery) : text
+      return text unless @settings.discovery == 'own'
+
+      UserData.new(UserData.new(text).with_discovery(discovery)).with_size(@size, discovery)
     end
 
     # The script that the machine runs.
@@ -31,7 +35,7 @@ module Muster
         first=#{first}
         last=#{@settings.address(@settings.machines, @provider)}
         port=#{PORT}
-        size=#{@settings.machines}
+        size=#{@size}
         secret=#{@secret}
         user_data=#{Base64.strict_encode64(user_data(text))}
         #{File.read(File.expand_path('../provision.sh', __dir__))}

@@ -5,6 +5,7 @@ module Muster
   # belongs; every other byte stays: comments, quotes, octal modes.
   class UserData
     TOKEN = '<token>'.freeze
+    SECRET = '<secret>'.freeze
     HEADER = /\A#cloud-config\s*$/.freeze
     PUBLIC = %r{\Ahttps?://discovery\.etcd\.io(/|\z)}.freeze
     # who says one of these has another way to find the others, in the member's section or in its unit
@@ -23,14 +24,28 @@ module Muster
     def with_discovery(url)
       return text unless text.match?(HEADER)
 
-      edits = members.map { |member| edit(member, url) }.compact
-      # from behind, so that the places before stay right
-      edits.sort_by(&:first).reverse.reduce(text.dup) do |copy, (from, to, replacement)|
-        copy[from...to] = replacement
-        copy
-      end.gsub(URL_IN_UNITS) { "#{Regexp.last_match(1)}#{url}" }
+      apply(members.map { |member| edit(member, url) }).gsub(URL_IN_UNITS) { "#{Regexp.last_match(1)}#{url}" }
     rescue Psych::SyntaxError
       text # told by the validation, with its place
+    end
+
+    def wants_secret?
+      secured.any? { |member| said(member, 'cluster-secret') == SECRET }
+    end
+
+    # The copy with a secret in place of the placeholder.
+    def with_secret(secret)
+      apply(secured.map { |member| replace(value(member, 'cluster-secret'), secret) if said(member, 'cluster-secret') == SECRET })
+    end
+
+    # The copy in which members with a secret expect this size from the token at a URL.
+    def with_size(size, url)
+      return text unless text.include?(url)
+
+      apply(secured.map do |member|
+        given = value(member, 'cluster-size')
+        given ? replace(given, size.to_s) : insert(member, 'cluster-size', size)
+      end)
     end
 
     # The copy with the token put in, as each machine makes it.
@@ -46,6 +61,22 @@ module Muster
       %w[etcd2 etcd].map { |name| value(coreos, name) }.select { |node| node.is_a?(Psych::Nodes::Mapping) }
     end
 
+    # The sections of members with a cluster secret.
+    def secured
+      return [] unless text.b.match?(HEADER)
+
+      members.reject { |member| said(member, 'cluster-secret').empty? && said(member, 'cluster-secret-file').empty? }
+    rescue Psych::SyntaxError
+      [] # reported by the validation
+    end
+
+    # From the end, so that earlier offsets stay valid.
+    def apply(edits)
+      edits.compact.sort_by(&:first).reverse.each_with_object(text.dup) do |(from, to, replacement), copy|
+        copy[from...to] = replacement
+      end
+    end
+
     def edit(member, url)
       _, said = pairs(member).find { |key, _| key == 'discovery' }
       if said && !empty?(said)
@@ -56,19 +87,19 @@ module Muster
       return nil if pairs(member).any? { |key, node| OTHER_WAYS.include?(key) && !empty?(node) } || named_in_units?
       return replace(said, url) if said
 
-      insert(member, url)
+      insert(member, 'discovery', url)
     end
 
-    def replace(node, url)
+    def replace(node, scalar)
       from = offset(node.start_line, node.start_column)
-      [from, offset(node.end_line, node.end_column), text[from - 1] == ':' ? " #{url}" : url]
+      [from, offset(node.end_line, node.end_column), text[from - 1] == ':' ? " #{scalar}" : scalar]
     end
 
-    def insert(member, url)
+    def insert(member, key, scalar)
       first = member.children.first or return nil
       at = offset(first.start_line, first.start_column)
       flow = member.style == Psych::Nodes::Mapping::FLOW
-      [at, at, flow ? "discovery: '#{url}', " : "discovery: #{url}\n#{' ' * first.start_column}"]
+      [at, at, flow ? "#{key}: '#{scalar}', " : "#{key}: #{scalar}\n#{' ' * first.start_column}"]
     end
 
     def empty?(node)

@@ -8,6 +8,7 @@ require_relative '../lib/cluster'
 # What `vagrant up` would ask each provider for. GOLDEN_UPDATE=true writes the expected file anew.
 class VagrantfileTest < Minitest::Test
   HERE = File.expand_path('..', __dir__)
+  SECRET_FILE = '.vagrant/muster/cluster-secret'.freeze
   USER_DATA = <<~YAML.freeze
     #cloud-config
 
@@ -30,7 +31,7 @@ class VagrantfileTest < Minitest::Test
 
   def setup
     @directory = Dir.mktmpdir
-    %w[settings.yml user-data].each { |name| FileUtils.cp(File.join(HERE, name), @directory) }
+    %w[settings.yml user-data user-data.secure].each { |name| FileUtils.cp(File.join(HERE, name), @directory) }
     # what it requires is there already
     write('Vagrantfile', File.read(File.join(HERE, 'Vagrantfile')).sub(/^require_relative .*$/, ''))
     FileUtils.mkdir_p(File.join(@directory, '.vagrant/muster'))
@@ -141,7 +142,89 @@ class VagrantfileTest < Minitest::Test
     refute File.exist?(File.join(@directory, '.vagrant/muster'))
   end
 
+  def test_a_new_cluster_gets_a_private_secret_and_its_size
+    setting('machines', 2)
+    rendered = render
+    secret = read(SECRET_FILE).strip
+
+    assert_equal 0o600, File.stat(File.join(@directory, SECRET_FILE)).mode & 0o777
+    # two machines with three providers, and nowhere else
+    assert_equal ["cluster-secret: #{secret}"] * 6, rendered.lines.grep(/MUSTER1/).map(&:strip)
+    assert_equal ['2'] * 6, rendered.scan(/cluster-size: (.*)/).flatten
+    assert_includes rendered, "--cluster-secret-file=HERE/#{SECRET_FILE} --endpoints=https://172.27.8.101:2379"
+  end
+
+  def test_node_agent_accepts_the_generated_secret_and_verifies_its_checksum
+    setting('subnet', '198.51.100.0/24')
+    load_cluster.check(:virtualbox)
+    mistyped = read(SECRET_FILE).strip.sub(/(?<=-)./) { |digit| digit == 'A' ? 'B' : 'A' }
+    write(SECRET_FILE, mistyped)
+    write('.vagrant/machines/core-01/virtualbox/id', 'x')
+
+    message = refused { load_cluster.check(:virtualbox) }
+    assert_match(/user-data.secure:\d+:.*checksum/, message)
+    refute_includes message, mistyped
+  end
+
+  def test_secret_and_size_last_as_long_as_the_cluster
+    secret = create_cluster
+    setting('machines', 4)
+    assert_equal [[secret, '3']], render.scan(/cluster-secret: (.*)\s+cluster-size: (.*)/).uniq
+
+    FileUtils.rm_r(File.join(@directory, '.vagrant/machines'))
+    load_cluster.forget
+    refute_equal secret, create_cluster
+    assert_includes render, 'cluster-size: 4'
+  end
+
+  def test_a_cluster_of_an_earlier_release_stays_plain
+    write('.vagrant/machines/core-01/docker/id', 'x')
+    load_cluster.bootstrap.save
+
+    assert_equal read('user-data'), load_cluster.bootstrap.user_data
+    refute_match(/cluster-secret|cluster-size/, render)
+  end
+
+  def test_own_user_data_may_ask_for_a_secret
+    write('user-data', "#cloud-config\n# <secret>\ncoreos:\n  etcd2:\n    cluster_secret: '<secret>'\n")
+    assert_match(/# <secret>\n.*\n.*\n +cluster-size: 3\n +discovery: .*\n +cluster_secret: MUSTER1-\w{58}\n/, render)
+
+    write('user-data', "#{read('user-data')}    discovery: https://discovery.example.com/abc\n")
+    refute_includes render, 'cluster-size'
+  end
+
+  def test_a_secure_cluster_does_not_ignore_changes_to_the_plain_file
+    create_cluster
+    write('user-data', USER_DATA)
+    assert_match(/user-data has changed, but this cluster boots from /, refused { load_cluster.check(:virtualbox) })
+  end
+
+  def test_a_lost_secret_is_not_replaced
+    create_cluster
+    File.delete(File.join(@directory, SECRET_FILE))
+    refute_includes render, 'MUSTER1'
+    assert_match(/cluster-secret is missing/, refused { load_cluster.bootstrap.check })
+  end
+
+  def test_the_secret_is_not_in_a_shared_folder
+    write('app/file', '')
+    setting('shared_folders', 'app' => '/app')
+    load_cluster.bootstrap.check
+    setting('shared_folders', '.' => '/share')
+    assert_match(/would expose/, refused { load_cluster.bootstrap.check })
+    write('user-data', USER_DATA)
+    load_cluster.bootstrap.check
+  end
+
   private
+
+  # Leaves the state of `vagrant up`, and returns the secret.
+  def create_cluster
+    render
+    load_cluster.bootstrap.save
+    write('.vagrant/machines/core-01/docker/id', 'x')
+    read(SECRET_FILE).strip
+  end
 
   def first_address
     load_cluster.settings.address(1, :virtualbox)
