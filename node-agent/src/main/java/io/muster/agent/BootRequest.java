@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// A request to set up a machine: user-data and meta-data, read and checked. Every command starts with it and
@@ -68,12 +69,16 @@ record BootRequest(
     }
 
     /// The same for a member that runs in this process. Unlike that of a systemd unit, it is named by `--hostname`.
-    static BootRequest readForOwnMember(Datasource source, MachineOptions options, SourceOptions how, PrintWriter err)
+    ///
+    /// @param edit changes each cloud-config document before it is checked
+    static BootRequest readForOwnMember(
+            Datasource source, UnaryOperator<String> edit, MachineOptions options, SourceOptions how, PrintWriter err)
             throws CommandFailed, IOException, InterruptedException {
         return read(
                 new BootSource.Choice(source, how.scopeOf(source)),
                 Optional.empty(),
                 options.hostname(),
+                edit,
                 options,
                 how,
                 err);
@@ -89,13 +94,14 @@ record BootRequest(
             SourceOptions how,
             PrintWriter err)
             throws CommandFailed, IOException, InterruptedException {
-        return read(choice, detection, null, options, how, err);
+        return read(choice, detection, null, UnaryOperator.identity(), options, how, err);
     }
 
     private static BootRequest read(
             BootSource.Choice choice,
             Optional<AddressDetection> detection,
             @Nullable String defaultName,
+            UnaryOperator<String> edit,
             MachineOptions options,
             SourceOptions how,
             PrintWriter err)
@@ -105,7 +111,7 @@ record BootRequest(
         @Nullable NetconfFormat format = scope == Scope.ALL ? how.netconf() : null;
         FetchResult fetched = FetchResult.from(source);
         Metadata metadata = scope == Scope.ALL ? fetched.metadata() : Metadata.NONE;
-        UserData data = options.fillToken(fetched.data(), source.name());
+        UserData data = options.fillToken(fetched.data(), source.name()).mapDocuments(edit);
         Addresses platform =
                 source.suggestsAddresses() ? Addresses.NONE : fetched.metadata().addresses();
         Addresses suggested = source.suggestsAddresses() ? fetched.metadata().addresses() : Addresses.NONE;

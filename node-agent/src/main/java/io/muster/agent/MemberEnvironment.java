@@ -8,6 +8,7 @@ import io.muster.cloudconfig.schema.OptionSection;
 import io.muster.cloudconfig.schema.SecretOption;
 import io.muster.cloudconfig.unit.ServiceEnvironment;
 import io.muster.cloudconfig.unit.Specifiers;
+import io.muster.common.secret.LocalTls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,6 +46,9 @@ final class MemberEnvironment {
             variables.put("ETCD_COMPAT", "0.4");
         }
         variables.putAll(ServiceEnvironment.of(texts, specifiers, root::read));
+        if (!variables.getOrDefault("ETCD_CLUSTER_SECRET_FILE", "").isEmpty()) {
+            variables.putIfAbsent("ETCD_LOCAL_TLS_DIR", LocalTls.DEFAULT_DIRECTORY);
+        }
         for (Map.Entry<String, String> variable : variables.entrySet()) {
             if (variable.getKey().matches(PATHS) && !variable.getValue().isEmpty()) {
                 variable.setValue(root.resolve(variable.getValue()).toString());

@@ -17,9 +17,9 @@ record PortBase(int base) {
     private static final Set<String> OTHERS = Set.of("ETCD_DISCOVERY", "ETCD_DISCOVERY_PROXY", "ETCD_DISCOVERY_SRV");
 
     /// The default addresses of a member.
-    private static final String CLIENT_URLS = "http://localhost:2379,http://localhost:4001";
+    private static final String CLIENT_URLS = "SCHEME://localhost:2379,SCHEME://localhost:4001";
 
-    private static final String PEER_URLS = "http://localhost:2380,http://localhost:7001";
+    private static final String PEER_URLS = "SCHEME://localhost:2380,SCHEME://localhost:7001";
 
     PortBase {
         if (base < 1 || base > 65535 - WELL_KNOWN.size() + 1) {
@@ -40,14 +40,17 @@ record PortBase(int base) {
     }
 
     private static Map<String, String> withDefaults(Map<String, String> variables) {
+        boolean secure = !variables.getOrDefault("ETCD_CLUSTER_SECRET_FILE", "").isEmpty()
+                && !variables.getOrDefault("ETCD_CLUSTER_SECRET_TRANSITION", "").matches("(?i)1|t|true");
+        String scheme = secure ? "https" : "http";
         Map<String, String> all = new LinkedHashMap<>(variables);
         if (!variables.containsKey("ETCD_ADDR") && !variables.containsKey("ETCD_BIND_ADDR")) {
-            all.putIfAbsent("ETCD_LISTEN_CLIENT_URLS", CLIENT_URLS);
-            all.putIfAbsent("ETCD_ADVERTISE_CLIENT_URLS", CLIENT_URLS);
+            all.putIfAbsent("ETCD_LISTEN_CLIENT_URLS", CLIENT_URLS.replace("SCHEME", scheme));
+            all.putIfAbsent("ETCD_ADVERTISE_CLIENT_URLS", CLIENT_URLS.replace("SCHEME", scheme));
         }
         if (!variables.containsKey("ETCD_PEER_ADDR") && !variables.containsKey("ETCD_PEER_BIND_ADDR")) {
-            all.putIfAbsent("ETCD_LISTEN_PEER_URLS", PEER_URLS);
-            all.putIfAbsent("ETCD_INITIAL_ADVERTISE_PEER_URLS", PEER_URLS);
+            all.putIfAbsent("ETCD_LISTEN_PEER_URLS", PEER_URLS.replace("SCHEME", scheme));
+            all.putIfAbsent("ETCD_INITIAL_ADVERTISE_PEER_URLS", PEER_URLS.replace("SCHEME", scheme));
         }
         return all;
     }

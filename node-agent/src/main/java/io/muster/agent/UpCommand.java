@@ -14,6 +14,7 @@ import io.muster.keyspace.server.KeyspaceServer;
 import io.muster.keyspace.server.ProxyServer;
 import io.muster.keyspace.server.RunningServer;
 import io.muster.keyspace.server.StandbyServer;
+import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -73,8 +74,10 @@ final class UpCommand implements Callable<Integer> {
     public Integer call() throws CommandFailed, IOException, InterruptedException, StartFailure {
         @Nullable PortBase ports = ports();
         PrintWriter out = spec.commandLine().getOut();
+        SharedSecret shared = new SharedSecret(folder);
         BootRequest request = BootRequest.readForOwnMember(
                         sources.choose(file),
+                        shared::replacePlaceholder,
                         machine,
                         sources,
                         spec.commandLine().getErr())
@@ -88,6 +91,7 @@ final class UpCommand implements Callable<Integer> {
         Optional<ServerConfig> member = plan.member().isPresent() && failure.isEmpty()
                 ? Optional.of(configure(plan, plan.member().get(), ports))
                 : Optional.empty();
+        shared.install(root, out);
         Set<String> memberUnits = plan.member().stream()
                 .map(planned -> planned.options().section().unit())
                 .collect(Collectors.toSet());
@@ -142,6 +146,7 @@ final class UpCommand implements Callable<Integer> {
                 case StandbyServer _ ->
                     out.printf("serving: %s, a standby until there is a seat, clients %s%n", config.name(), clients);
             }
+            config.tls().secret().ifPresent(secret -> printConnection(secret, node.clientUrls(), out));
             out.flush();
             node.awaitStop();
         } catch (InterruptedException e) {
@@ -151,6 +156,21 @@ final class UpCommand implements Callable<Integer> {
                 withdraw.run();
             }
         }
+    }
+
+    private static void printConnection(SecretConfig secret, List<String> urls, PrintWriter out) {
+        urls.stream()
+                .filter(url -> url.startsWith("https:"))
+                .findFirst()
+                .ifPresent(url -> out.printf(
+                        "connect: etcdctl --cluster-secret-file='%s' --endpoints=%s member list%n",
+                        secret.settings()
+                                .file()
+                                .path()
+                                .toAbsolutePath()
+                                .toString()
+                                .replace("'", "'\\''"),
+                        url));
     }
 
     /// The configuration of the member after a dry run of the plan. Invalid options are found before anything is

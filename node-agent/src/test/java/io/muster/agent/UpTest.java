@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.SecretSettings;
+import io.muster.common.secret.SecretTls;
+import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -68,6 +72,39 @@ class UpTest {
         }
         assertTrue(Files.isDirectory(root.resolve("var/lib/etcd2")));
         assertEquals(LONE, Files.readString(file));
+    }
+
+    @Test
+    void placeholderGivesASecureMemberAndACommandToConnect() throws Exception {
+        Files.writeString(file, "#cloud-config\ncoreos:\n  etcd2:\n    cluster-secret: <secret>\n");
+
+        try (Node node = Node.start(up(port)).until("connect: ")) {
+            Path copy = root.resolve("var/lib/muster-secret/cluster-secret");
+            assertTrue(node.said().contains("--cluster-secret-file='" + copy + "' --endpoints=https://"), node.said());
+            var settings = new SecretSettings(directory.resolve("cluster-secret"), false);
+            try (HttpClient client = HttpClient.newBuilder()
+                    .sslContext(SecretTls.ofClient(settings, new CertifiedClient.Holder())
+                            .context(_ -> {}))
+                    .build()) {
+                var version = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + port + "/version"));
+                assertEquals(
+                        200,
+                        client.send(version.build(), BodyHandlers.discarding()).statusCode());
+            }
+            Eventually.await("the local certificate", () -> Files.exists(root.resolve("run/muster/tls/cert.pem")));
+            assertEquals(0, node.stop(), node.said());
+            assertFalse(node.said().contains(Files.readString(copy).strip()));
+        }
+    }
+
+    @Test
+    void refusedOptionsLeaveNoSecret() throws IOException {
+        Files.writeString(file, LONE.replace("etcd2:\n", "etcd2:\n    cluster-secret: <secret>\n"));
+
+        Agent agent = Agent.run(up(port));
+
+        assertTrue(agent.errors().contains("node-agent: --listen-client-urls has http:"), agent.errors());
+        assertFalse(Files.exists(root) || Files.exists(directory.resolve("cluster-secret")));
     }
 
     @Test
