@@ -1,8 +1,10 @@
 package io.muster.dist;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,6 +22,36 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ContainerScriptsTest {
     private static final Path SCRIPTS = Path.of(System.getProperty("muster.sources", ".."), "dist/container")
             .toAbsolutePath();
+
+    @ParameterizedTest
+    @CsvSource({"https, 0, 0, true", "https, 2, 1, true", "http, 0, 1, false"})
+    void healthcheckUsesTheSecretUnlessItsPortIsPlain(
+            String scheme, int etcdctlCode, int code, boolean tls, @TempDir Path directory) throws IOException {
+        Path etcdctl = Files.writeString(
+                directory.resolve("etcdctl"), "#!/bin/sh\necho \"$ETCDCTL_CERT$*\"\nexit " + etcdctlCode);
+        assertTrue(etcdctl.toFile().setExecutable(true));
+        String address = "127.0.0.1:" + Ports.free(1);
+
+        Command result = Command.run(
+                directory,
+                Map.of(
+                        "PATH",
+                        directory + ":" + System.getenv("PATH"),
+                        "HEALTH_ADDRESS",
+                        address,
+                        "ETCDCTL_CERT",
+                        "ignored",
+                        "ETCD_CLUSTER_SECRET_FILE",
+                        "secret",
+                        "ETCD_LISTEN_METRICS_URLS",
+                        scheme + "://" + address),
+                List.of("bash", SCRIPTS.resolve("healthcheck").toString()));
+
+        assertEquals(code, result.exitCode(), result.toString());
+        assertEquals(
+                tls ? "--cluster-secret-file=secret --endpoints=https://" + address + " endpoint health\n" : "",
+                result.output());
+    }
 
     @ParameterizedTest
     @CsvSource({
