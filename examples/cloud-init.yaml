@@ -1,17 +1,20 @@
 #cloud-config
 # One file for every machine of a cluster, on Debian or Ubuntu images with cloud-init.
-# Replace the two example.com URLs. Check it with: node-agent validate --scope=coreos FILE
+# Replace the two example.com URLs and the secret. Check it with: node-agent validate --scope=coreos FILE
 
 # Muster applies this section at every boot.
 coreos:
   etcd2:
     # curl 'http://YOUR-DISCOVERY-SERVER:8087/new?size=3' prints the URL for a new cluster
     discovery: https://discovery.example.com/<token>
-    # Without TLS, everybody who can reach these ports can read and write.
-    advertise-client-urls: http://$private_ipv4:2379
-    listen-client-urls: http://$private_ipv4:2379,http://127.0.0.1:2379,http://127.0.0.1:4001
-    initial-advertise-peer-urls: http://$private_ipv4:2380
-    listen-peer-urls: http://$private_ipv4:2380
+    # etcdctl secret new prints one for a new cluster. Whoever can read it controls the cluster.
+    cluster-secret: <secret>
+    # the size of the token
+    cluster-size: 3
+    advertise-client-urls: https://$private_ipv4:2379
+    listen-client-urls: https://$private_ipv4:2379,https://127.0.0.1:2379
+    initial-advertise-peer-urls: https://$private_ipv4:2380
+    listen-peer-urls: https://$private_ipv4:2380
   units:
     - name: etcd2.service
       command: start

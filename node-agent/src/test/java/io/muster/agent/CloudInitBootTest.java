@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.etcd.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -175,7 +177,11 @@ class CloudInitBootTest extends BootFixture {
     void shippedExampleIsValid() throws IOException {
         write(
                 "example",
-                Files.readString(Path.of("../examples/cloud-init.yaml")).replace("<token>", "0a".repeat(16)));
+                Files.readString(Path.of("../examples/cloud-init.yaml"))
+                        .replace(
+                                "<secret>",
+                                ClusterSecret.generate(new SecureRandom()).reveal())
+                        .replace("<token>", "0a".repeat(16)));
 
         assertEquals(
                 new Agent(0, "", ""),

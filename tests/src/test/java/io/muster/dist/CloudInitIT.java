@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.common.etcd.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +38,7 @@ class CloudInitIT extends OnSystemdMachines {
         String example = Files.readString(
                         Path.of(System.getProperty("muster.sources", ".."), "examples/cloud-init.yaml"))
                 .replace("https://discovery.example.com/<token>", machines.newToken(machines.startDiscovery(), 3))
+                .replace("<secret>", ClusterSecret.generate(new SecureRandom()).reveal())
                 .replace("https://packages.example.com", servePackage());
         String template =
                 "## template: jinja\n" + example.replace("  etcd2:\n", "  etcd2:\n    name: {{ v1.instance_id }}\n");
@@ -51,8 +54,8 @@ class CloudInitIT extends OnSystemdMachines {
 
         assertEquals("configdrive", withDrive.shell("cloud-id"));
         String list = RebootCheck.memberList(plain);
-        assertTrue(list.contains("peerURLs=http://" + machines.address(2) + ":2380"), list);
-        assertTrue(list.contains("name=i-3 peerURLs=http://" + machines.address(3) + ":2380"), list);
+        assertTrue(list.contains("peerURLs=https://" + machines.address(2) + ":2380"), list);
+        assertTrue(list.contains("name=i-3 peerURLs=https://" + machines.address(3) + ":2380"), list);
         assertEquals(
                 plain.shell("cat /etc/fstab") + "\ntmpfs /mnt tmpfs noauto 0 0", withDrive.shell("cat /etc/fstab"));
         assertEquals("", withDrive.shell("find /etc/sudoers.d /home/core -name 'muster-*' -o -name authorized_keys"));

@@ -35,6 +35,6 @@ final class GatewayCheck {
     }
 
     private static String curl(String method, String json) {
-        return "curl -s http://127.0.0.1:2379/v3/kv/" + method + " -d '" + json + "'";
+        return LocalCurl.of("-s -d '" + json + "'", "/v3/kv/" + method);
     }
 }

@@ -11,7 +11,7 @@ final class RebootCheck {
     /// With timeouts that outlast an election on a busy host.
     static final String ETCDCTL = "etcdctl --timeout=30s --total-timeout=60s";
 
-    private static final String CLUSTER_ID = "curl -sfi http://127.0.0.1:2379/v2/keys/ | grep -i '^x-etcd-cluster-id'";
+    private static final String CLUSTER_ID = LocalCurl.of("-sfi", "/v2/keys/") + " | grep -i '^x-etcd-cluster-id'";
     private static final String MEMBERS = ETCDCTL + " member list | sed 's/ isLeader=.*//' | sort";
 
     /// Docker rewrites these three at every start, so only their contents count. systemd recreates /etc/mtab.

@@ -62,7 +62,7 @@ class StartPageIT {
                         "TMPDIR",
                         directory.toString(),
                         "ETCDCTL_ENDPOINTS",
-                        withFreePorts("http://127.0.0.1:2379"),
+                        withFreePorts("127.0.0.1:2379"),
                         "ETCDCTL_DIAL_TIMEOUT",
                         "20s",
                         "ETCDCTL_COMMAND_TIMEOUT",

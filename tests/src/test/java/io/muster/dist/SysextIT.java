@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.muster.common.etcd.ClusterSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,7 +59,12 @@ class SysextIT extends OnSystemdMachines {
         String url = machine.shell("curl -sf http://127.0.0.1:8087/new?size=1");
         String token = "http://127.0.0.1:8087" + url.substring(url.lastIndexOf('/'));
 
-        writeDropIns(machine, Files.readString(EXAMPLE).replace("http://discovery.example.com:8087/TOKEN", token));
+        writeSecret(machine);
+        writeDropIns(
+                machine,
+                Files.readString(EXAMPLE)
+                        .replace("http://discovery.example.com:8087/TOKEN", token)
+                        .replace("CLUSTER_SIZE=3", "CLUSTER_SIZE=1"));
         machine.write(Map.of(UNITS + "coreos-metadata.service", """
                 [Service]
                 Type=oneshot
@@ -68,12 +75,26 @@ class SysextIT extends OnSystemdMachines {
         machine.await("/usr/lib/muster/bin/etcdctl set /greeting hello", "hello"::equals);
         GatewayCheck.put(machine);
         GatewayCheck.get(machine);
-        machine.await("curl -s " + token, registered -> registered.contains("http://127.0.0.5:2380"));
+        machine.await("curl -s " + token, registered -> registered.contains("https://127.0.0.5:2380"));
         machine.shell("systemctl start etcd fleet");
         machine.await("su core -c 'fleetctl list-machines --no-legend' | wc -l", "1"::equals);
         assertEquals(machine.shell("fleetd --version"), machine.shell("/usr/bin/fleet --version"));
         // fails unless the class-data archive still matches the jars
         machine.shell("MUSTER_JAVA_OPTS=-Xshare:on etcd2 --version");
+    }
+
+    /// As Ignition does, which leaves the file to root.
+    private static void writeSecret(Container machine) throws IOException {
+        JsonNode file = new ObjectMapper().readTree(EXAMPLE.toFile()).at("/storage/files/1");
+        String path = file.path("path").asText();
+        machine.write(Map.of(
+                path,
+                file.at("/contents/source")
+                        .asText()
+                        .replace(
+                                "data:,SECRET",
+                                ClusterSecret.generate(new SecureRandom()).reveal())));
+        machine.shell("chmod %o %s".formatted(file.path("mode").asInt(), path));
     }
 
     private static void writeDropIns(Container machine, String config) throws IOException {
