@@ -4,6 +4,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
+import io.muster.client.MachineServer;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param endpoints never empty
 /// @param urls the endpoints as the user wrote them, or the usual ones
+/// @param isNamed whether the user named the endpoints
 /// @param domain the one whose SRV records replace `urls`; empty for none
 /// @param urlWarning the error of 2.3.8 for a misspelt URL, for the case that no member answers
 /// @param sync whether to ask the endpoints for all members first
@@ -31,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 record GlobalOptions(
         List<Endpoint> endpoints,
         String urls,
+        boolean isNamed,
         String domain,
         Optional<String> urlWarning,
         boolean sync,
@@ -99,9 +102,9 @@ record GlobalOptions(
         endpoints = List.copyOf(endpoints);
     }
 
-    /// Whether the user named the endpoints.
-    boolean isNamed() {
-        return !domain.isEmpty() || !urls.equals(USUAL_URLS);
+    /// Whether the endpoints are the default ones of a machine without a secret.
+    boolean hasUsualUrls() {
+        return urls.equals(USUAL_URLS);
     }
 
     static GlobalOptions read(Arguments line, Map<String, String> env, Terminal terminal) throws CommandFailure {
@@ -114,10 +117,13 @@ record GlobalOptions(
                     true,
                     SecretOption.read(line, optionOrVariable(line, SecretOption.FLAG, env)));
             String given = urls(line, env);
-            String urls = !given.isEmpty() ? given : tls.allowsPlain() ? USUAL_URLS : "https://127.0.0.1:2379";
+            MachineServer local = MachineServer.of(env);
+            String urls = given.isEmpty() ? local.defaultUrls(USUAL_URLS, tls) : given;
+            boolean named = !domain.isEmpty() || !(given.isEmpty() || given.equals(USUAL_URLS));
             return new GlobalOptions(
                     domain.isEmpty() ? endpoints(urls, tls) : SrvEndpoints.of(domain),
                     urls,
+                    named,
                     domain,
                     tls.allowsPlain() ? Endpoint.urlWarning(urls) : Optional.empty(),
                     !line.isSet(NO_SYNC),
@@ -126,7 +132,7 @@ record GlobalOptions(
                     line.duration(line.duration(TIMEOUT).isZero() ? TOTAL_TIMEOUT : TIMEOUT),
                     line.duration(TOTAL_TIMEOUT),
                     credentials(optionOrVariable(line, USERNAME, env), terminal),
-                    tls);
+                    local.isSecured() ? tls.orLocal(local, named) : tls);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.BAD_ARGUMENTS, String.valueOf(e.getMessage()));
         }

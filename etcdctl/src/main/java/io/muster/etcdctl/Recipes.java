@@ -63,7 +63,7 @@ record Recipes(
 
     ExitCode register(RegisterVerb wanted) throws CommandFailure {
         var _ = new SignalRelay(ownsProcess);
-        return wanted.run(client(wanted.limit()), options.tls(), terminal);
+        return wanted.run(client(wanted.limit()), options.tls().onlyFiles(), terminal);
     }
 
     ExitCode push(QueueVerbs.Push wanted) throws CommandFailure, InterruptedException {

@@ -2,11 +2,18 @@ package io.muster.etcdctl;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
+import io.muster.common.etcd.SecretFlags;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
 import io.muster.common.os.Reason;
+import io.muster.common.secret.DerivedCa;
+import io.muster.common.secret.SecretFile;
+import io.muster.common.secret.SecretSettings;
+import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
+import io.muster.etcdctl.v3.SecretOption;
 import io.muster.keyspace.membership.MemberInfo;
 import io.muster.offline.QuorumRecovery;
 import io.muster.offline.Readdress;
@@ -15,8 +22,10 @@ import io.muster.storage.EtcdRollback;
 import io.muster.storage.UnusableDataDir;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +49,8 @@ final class RecoveryCommands {
         DataDirCommands.silenceServerLog();
     }
 
-    ExitCode readdress() throws CommandFailure {
+    /// @param secured whether the member presumably has a cluster secret
+    ExitCode readdress(boolean secured) throws CommandFailure {
         if (line.words().size() != 1) {
             throw SnapshotCommands.fault("readdress expects one argument: NAME=URL,NAME=URL,...");
         }
@@ -52,8 +62,18 @@ final class RecoveryCommands {
         } catch (IOException | UnusableDataDir | IllegalArgumentException e) {
             throw SnapshotCommands.fault(Reason.of(e));
         }
+        if (secured) {
+            warnOfPlainUrl(line.words().getFirst(), terminal);
+        }
         terminal.printLine("Run the same command on every member, then start each with its new URLs.");
         return ExitCode.OK;
+    }
+
+    /// It is no error, because the cluster may still be adopting its secret.
+    static void warnOfPlainUrl(String peerUrls, Terminal terminal) {
+        SecretFlags.plainUrl(peerUrls)
+                .ifPresent(url -> terminal.printError("Warning: members with a cluster secret do not connect to " + url
+                        + " without --cluster-secret-transition; change it to https with etcdctl readdress"));
     }
 
     ExitCode revert() throws CommandFailure {
@@ -74,8 +94,9 @@ final class RecoveryCommands {
         return ExitCode.OK;
     }
 
-    ExitCode recover() throws CommandFailure, InterruptedException {
-        TlsFiles tls = peerTls();
+    /// @param secret that of `--cluster-secret-file`
+    ExitCode recover(@Nullable SecretFile secret) throws CommandFailure, InterruptedException {
+        TlsSource tls = peerTls(secret);
         try (var recovery = new QuorumRecovery(dataDir, path(RecoveryVerbs.WAL_DIR))) {
             terminal.printError("Verifying " + dataDir + ", and reading a temporary copy");
             QuorumRecovery.Reach reach;
@@ -104,7 +125,7 @@ final class RecoveryCommands {
         }
     }
 
-    private ExitCode salvage(QuorumRecovery recovery, QuorumRecovery.DamagedSurvivor damage, TlsFiles tls)
+    private ExitCode salvage(QuorumRecovery recovery, QuorumRecovery.DamagedSurvivor damage, TlsSource tls)
             throws CommandFailure, IOException, InterruptedException, UnusableTls {
         if (!line.isSet(RecoveryVerbs.SALVAGE)) {
             throw SnapshotCommands.fault("nothing was changed: " + damage.getMessage()
@@ -128,7 +149,7 @@ final class RecoveryCommands {
         return hasLoss ? ExitCode.DATA_LOST : ExitCode.OK;
     }
 
-    private void requireNoObjection(QuorumRecovery.Reach reach, TlsFiles tls)
+    private void requireNoObjection(QuorumRecovery.Reach reach, TlsSource tls)
             throws CommandFailure, InterruptedException, UnusableTls {
         Optional<String> objection = QuorumRecovery.objection(
                 reach, tls, List.of(line.text(RecoveryVerbs.ASSUME_LOST).split(",", -1)));
@@ -137,13 +158,25 @@ final class RecoveryCommands {
         }
     }
 
-    private TlsFiles peerTls() throws CommandFailure {
+    private TlsSource peerTls(@Nullable SecretFile secret) throws CommandFailure {
         Path certificate = path(RecoveryVerbs.PEER_CERT);
         Path key = path(RecoveryVerbs.PEER_KEY);
         if ((certificate == null) != (key == null)) {
             throw SnapshotCommands.fault("--peer-cert-file and --peer-key-file go together; set both or none");
         }
-        return new TlsFiles(certificate, key, path(RecoveryVerbs.PEER_CA));
+        Path ca = path(RecoveryVerbs.PEER_CA);
+        boolean hasFiles = certificate != null || ca != null;
+        if (secret != null && hasFiles) {
+            throw SnapshotCommands.fault("--cluster-secret-file replaces the --peer-* TLS files; omit one of them");
+        }
+        Path machine = Path.of(SecretOption.MACHINE_FILE);
+        if (secret == null && (hasFiles || !Files.isReadable(machine))) {
+            return new TlsFiles(certificate, key, ca);
+        }
+        // Plain URLs are asked too: a member that has yet to adopt the secret must not be overlooked.
+        var settings =
+                new SecretSettings(secret == null ? new SecretFile(machine) : secret, true, InstantSource.system());
+        return SecretTls.ofPort(settings, DerivedCa.Port.PEER, List.of());
     }
 
     private @Nullable Path path(Flag flag) {

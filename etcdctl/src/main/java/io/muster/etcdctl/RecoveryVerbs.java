@@ -60,7 +60,7 @@ final class RecoveryVerbs {
     record Recover(Arguments line, Terminal terminal) implements Unsynced {
         @Override
         public ExitCode perform(Session session) throws CommandFailure, InterruptedException {
-            return new RecoveryCommands(line, terminal).recover();
+            return new RecoveryCommands(line, terminal).recover(session.tls().secret());
         }
     }
 
@@ -74,7 +74,8 @@ final class RecoveryVerbs {
     record ChangeAddresses(Arguments line, Terminal terminal) implements Unsynced {
         @Override
         public ExitCode perform(Session session) throws CommandFailure {
-            return new RecoveryCommands(line, terminal).readdress();
+            return new RecoveryCommands(line, terminal)
+                    .readdress(session.tls().secret() != null || session.tls().local() != null);
         }
     }
 }

@@ -4,6 +4,7 @@ import io.muster.client.Cluster;
 import io.muster.client.ClusterUnavailable;
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
+import io.muster.client.TlsOptions;
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
 import io.muster.etcdctl.v3.Invocation;
@@ -96,6 +97,10 @@ final class Session {
                 Thread.sleep(RetryingClient.PAUSE);
             }
         }
+    }
+
+    TlsOptions tls() {
+        return options.tls();
     }
 
     KeyCommands keys() {

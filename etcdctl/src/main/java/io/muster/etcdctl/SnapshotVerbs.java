@@ -8,6 +8,7 @@ import io.muster.etcdctl.v3.CallFailure;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.etcdctl.v3.Printer.Format;
 import io.muster.etcdctl.v3.QuorumCheck;
+import io.muster.etcdctl.v3.SecretOption;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
 import io.muster.etcdctl.v3.V3Stream;
@@ -94,7 +95,7 @@ final class SnapshotVerbs {
                                 MARK_COMPACTED,
                                 REPLACE,
                                 MAP_SIZE),
-                        run -> restore(run.line(), file(run, "restore"), terminal))
+                        run -> restore(run.line(), file(run, "restore"), SecretOption.applies(run), terminal))
                 .printingText();
     }
 
@@ -181,7 +182,8 @@ final class SnapshotVerbs {
         SnapshotCommands.download(run.options().cluster(run.options().endpoints()), "", target);
     }
 
-    private static ExitCode restore(Arguments line, String file, Terminal terminal) throws CommandFailure {
+    private static ExitCode restore(Arguments line, String file, boolean secured, Terminal terminal)
+            throws CommandFailure {
         String dataDir = line.text(DATA_DIR).isEmpty() ? line.text(NAME) + ".etcd" : line.text(DATA_DIR);
         OptionalLong bump = line.isGiven(BUMP) ? OptionalLong.of(line.number(BUMP)) : OptionalLong.empty();
         if (line.isSet(MARK_COMPACTED) && bump.equals(OptionalLong.of(0))) {
@@ -191,10 +193,17 @@ final class SnapshotVerbs {
             throw Invocation.usage(
                     "--replace needs the member's --data-dir, --name and --initial-cluster; pass all three");
         }
+        // With a secret, the member's own default URL is https too.
+        String scheme = secured && !line.isGiven(CLUSTER) && !line.isGiven(PEER_URLS) ? "https://" : "http://";
+        String members = line.text(CLUSTER).replace("http://", scheme);
+        if (secured) {
+            RecoveryCommands.warnOfPlainUrl(members, terminal);
+        }
         NewCluster cluster;
         try {
-            List<String> peerUrls = List.of(line.text(PEER_URLS).split(",", -1));
-            cluster = NewCluster.of(line.text(NAME), line.text(CLUSTER), line.text(TOKEN), peerUrls);
+            List<String> peerUrls =
+                    List.of(line.text(PEER_URLS).replace("http://", scheme).split(",", -1));
+            cluster = NewCluster.of(line.text(NAME), members, line.text(TOKEN), peerUrls);
         } catch (IllegalArgumentException e) {
             throw SnapshotCommands.fault(String.valueOf(e.getMessage()));
         }

@@ -81,8 +81,9 @@ record V3Line(
 
     private V3Host host() {
         Map<String, String> variables = new HashMap<>(env);
-        // v2's default endpoints are never HTTPS.
-        if (options.isNamed() || GlobalOptions.otherVariables(env).isEmpty()) {
+        // v2's usual endpoints are never HTTPS. With a secret, both APIs have the same default.
+        if (options.isNamed()
+                || (options.hasUsualUrls() && GlobalOptions.otherVariables(env).isEmpty())) {
             variables.put("ETCDCTL_ENDPOINTS", options.urls());
         }
         variables.putIfAbsent("ETCDCTL_DISCOVERY_SRV", options.domain());

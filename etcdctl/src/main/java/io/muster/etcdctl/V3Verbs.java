@@ -2,6 +2,7 @@ package io.muster.etcdctl;
 
 import io.muster.client.ExitCode;
 import io.muster.common.flags.Flag;
+import io.muster.etcdctl.v3.SecretOption;
 import io.muster.etcdctl.v3.StandardCommands;
 import io.muster.etcdctl.v3.V3Command;
 import io.muster.etcdctl.v3.V3Options;
@@ -31,9 +32,10 @@ final class V3Verbs {
         commands.add(doctor(terminal));
         commands.add(offline(RecoveryVerbs.RECOVER, run -> {
             run.expect(0, 0, "recover takes no arguments");
-            return new RecoveryCommands(run.line(), terminal).recover();
+            return new RecoveryCommands(run.line(), terminal).recover(SecretOption.of(run));
         }));
-        commands.add(offline(RecoveryVerbs.READDRESS, run -> new RecoveryCommands(run.line(), terminal).readdress()));
+        commands.add(offline(RecoveryVerbs.READDRESS, run -> new RecoveryCommands(run.line(), terminal)
+                .readdress(SecretOption.applies(run))));
         commands.add(offline(RecoveryVerbs.REVERT, run -> new RecoveryCommands(run.line(), terminal).revert()));
         commands.add(V3Command.leaf(
                         "completion",

@@ -1,14 +1,16 @@
 package io.muster.fleetctl;
 
 import io.muster.client.Endpoint;
+import io.muster.client.TlsContexts;
 import io.muster.client.TlsOptions;
 import io.muster.client.socket.Connection;
 import io.muster.common.flags.Flag;
 import io.muster.common.net.Deadline;
 import io.muster.common.net.TcpDialer;
+import io.muster.common.os.Reason;
+import io.muster.common.tls.UnusableTls;
 import java.io.IOException;
 import java.nio.file.Path;
-import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /// The dialer of connections to a server, directly or through a tunnel.
@@ -17,15 +19,16 @@ final class Dialer {
     // Null unless the server listens on a unix socket.
     private final @Nullable Path socket;
     private final SecureShell shell;
-    private final @Nullable SSLSocketFactory secureSockets;
+    private final @Nullable TlsContexts tls;
 
-    Dialer(OptionValues line, SecureShell shell, String url) throws CommandFailure {
+    /// @param named whether the user chose the URL
+    Dialer(OptionValues line, SecureShell shell, String url, boolean named) throws CommandFailure {
         boolean local = url.startsWith("unix://") || url.startsWith("file://");
         this.socket = local ? Path.of(url.substring("unix://".length())) : null;
         this.endpoint = local ? Endpoint.parse("localhost") : remote(url);
         this.shell = shell;
-        this.secureSockets = endpoint.secure() ? secureSockets(line) : null;
-        if (secureSockets != null && shell.hasTunnel()) {
+        this.tls = endpoint.secure() ? contexts(line, named) : null;
+        if (tls != null && shell.hasTunnel()) {
             throw new CommandFailure("--tunnel is secure by itself: use an http or unix endpoint with it");
         }
     }
@@ -36,7 +39,16 @@ final class Dialer {
         }
         return shell.hasTunnel()
                 ? shell.forwardTo(authority())
-                : Connection.of(TcpDialer.dial(endpoint.host(), endpoint.port(), secureSockets, limit));
+                : Connection.of(TcpDialer.dial(
+                        endpoint.host(),
+                        endpoint.port(),
+                        tls == null ? null : tls.reloaded().getSocketFactory(),
+                        limit));
+    }
+
+    /// The reason of a failed request, with its likely cause.
+    String explain(IOException failure) {
+        return tls == null ? Reason.of(failure) : tls.explain(Reason.of(failure));
     }
 
     /// The value of a `Host` header.
@@ -68,17 +80,19 @@ final class Dialer {
         throw new CommandFailure("Unable to initialize client: \"" + url + "\" has no valid host and port");
     }
 
-    private static SSLSocketFactory secureSockets(OptionValues line) throws CommandFailure {
+    private static TlsContexts contexts(OptionValues line, boolean named) throws CommandFailure {
         try {
-            TlsOptions tls = new TlsOptions(
-                    file(line, Options.CERT_FILE, Options.OLD_CERT_FILE),
-                    file(line, Options.KEY_FILE, Options.OLD_KEY_FILE),
-                    file(line, Options.CA_FILE, Options.OLD_CA_FILE));
-            return tls.context().getSocketFactory();
+            var contexts = new TlsContexts(new TlsOptions(
+                            file(line, Options.CERT_FILE, Options.OLD_CERT_FILE),
+                            file(line, Options.KEY_FILE, Options.OLD_KEY_FILE),
+                            file(line, Options.CA_FILE, Options.OLD_CA_FILE))
+                    .orLocal(line.localServer(), named));
+            var _ = contexts.current();
+            return contexts;
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(String.valueOf(e.getMessage()));
-        } catch (io.muster.client.CommandFailure e) {
-            throw new CommandFailure("Unable to initialize client: " + e.lines());
+        } catch (UnusableTls e) {
+            throw new CommandFailure("Unable to initialize client: " + e.line());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.muster.fleetctl;
 
+import io.muster.client.MachineServer;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Arguments.BadFlag;
 import io.muster.common.flags.Booleans;
@@ -58,6 +59,10 @@ final class OptionValues {
                 decimal(flag);
             }
         }
+    }
+
+    MachineServer localServer() {
+        return MachineServer.of(env);
     }
 
     List<String> words() {

@@ -5,7 +5,6 @@ import io.muster.client.MemberUnreachable;
 import io.muster.client.socket.HttpExchange;
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
-import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URLEncoder;
@@ -34,7 +33,8 @@ record Server(Dialer dialer, Duration timeout, @Nullable PrintStream trace) {
             connected = true;
             return exchange.run(host, request.bytes(host, "", "", authorization), limit, limit);
         } catch (IOException e) {
-            String reason = limit.hasPassed() ? "no answer within " + timeout.toMillis() / 1000.0 + " s" : Reason.of(e);
+            String reason =
+                    limit.hasPassed() ? "no answer within " + timeout.toMillis() / 1000.0 + " s" : dialer.explain(e);
             throw connected ? new IOException(reason, e) : new MemberUnreachable(reason);
         }
     }

@@ -51,8 +51,11 @@ record Session(
             throw new CommandFailure("Unable to initialize client: --driver=" + driver + " is none: use API or etcd");
         }
         String endpoints = line.get(Options.ENDPOINT);
-        if (keyspace && endpoints.equals(Options.ENDPOINT.defaultValue())) {
-            endpoints = FleetKeyspace.ENDPOINTS;
+        boolean named = !endpoints.equals(Options.ENDPOINT.defaultValue());
+        if (keyspace && !named) {
+            endpoints = shell.hasTunnel()
+                    ? FleetKeyspace.ENDPOINTS
+                    : line.localServer().defaultUrls(FleetKeyspace.ENDPOINTS);
         }
         double seconds = line.decimal(Options.REQUEST_TIMEOUT);
         // In fleet, 0 disables the timeout.
@@ -60,8 +63,8 @@ record Session(
                 seconds == 0 ? Duration.ofDays(1) : Duration.ofMillis(Math.max(1, Math.round(seconds * 1000)));
         List<Server> servers = new ArrayList<>();
         for (String url : endpoints.split(",", -1)) {
-            servers.add(
-                    new Server(new Dialer(line, shell, url.strip()), timeout, line.isSet(Options.DEBUG) ? err : null));
+            servers.add(new Server(
+                    new Dialer(line, shell, url.strip(), named), timeout, line.isSet(Options.DEBUG) ? err : null));
             if (!keyspace) {
                 // Scripts name several, and rely on the first.
                 return new FleetApi(servers.getFirst(), token(line.get(Options.API_TOKEN_FILE)));

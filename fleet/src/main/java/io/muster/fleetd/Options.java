@@ -1,10 +1,17 @@
 package io.muster.fleetd;
 
+import io.muster.client.MachineServer;
+import io.muster.client.TlsContexts;
+import io.muster.client.TlsOptions;
 import io.muster.common.flags.Booleans;
 import io.muster.common.flags.Durations;
 import io.muster.common.os.Reason;
+import io.muster.common.tls.DerivedCaName;
+import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.UnusableTls;
 import io.muster.fleetd.api.Access;
+import io.muster.fleetd.store.EtcdConnections;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -22,7 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The options of `fleet.conf`. A variable `FLEET_…` of the environment wins over the line of the file.
-record Options(Map<String, String> given) {
+record Options(Map<String, String> given, MachineServer local) {
     private static final String PREFIX = "FLEET_";
     private static final Pattern LINE = Pattern.compile("\\s*(?<name>\\w+)\\s*=\\s*(?<value>.*?)\\s*");
 
@@ -50,7 +57,7 @@ record Options(Map<String, String> given) {
                 given.put(name.substring(PREFIX.length()).toLowerCase(Locale.ROOT), value);
             }
         });
-        return new Options(given);
+        return new Options(given, MachineServer.of(environment));
     }
 
     private static String unquoted(String value) {
@@ -99,7 +106,7 @@ record Options(Map<String, String> given) {
     }
 
     List<URI> etcdServers() {
-        String servers = text("etcd_servers", "http://127.0.0.1:2379,http://127.0.0.1:4001");
+        String servers = text("etcd_servers", local.defaultUrls("http://127.0.0.1:2379,http://127.0.0.1:4001"));
         // some write them as a list of JSON; an address such as [::1] has brackets as well
         String bare = servers.strip().replaceFirst("^\\[(?=[\"'\\s]|http)(.*)]$", "$1");
         List<URI> urls = Stream.of(bare.split(","))
@@ -206,12 +213,29 @@ record Options(Map<String, String> given) {
                 : Optional.of(new TlsFiles(certificate.orElse(null), key.orElse(null), authorities.orElse(null)));
     }
 
-    /// The files for connections to the keyspace; empty when no server has TLS.
-    Optional<TlsFiles> etcdTls() {
-        TlsFiles given = tls("etcd").orElse(new TlsFiles(null, null, List.of()));
-        return etcdServers().stream().anyMatch(url -> url.getScheme().equals("https"))
-                ? Optional.of(given)
-                : Optional.empty();
+    /// The connections to etcd. Given files must be usable now; the machine's own may appear later.
+    EtcdConnections etcdConnections() throws UnusableTls {
+        boolean hasFiles = tls("etcd").isPresent();
+        boolean named = given.containsKey("etcd_servers");
+        var contexts = new TlsContexts(
+                new TlsOptions(text("etcd_certfile", ""), text("etcd_keyfile", ""), text("etcd_cafile", ""))
+                        .orLocal(local, named));
+        if (hasFiles && etcdServers().stream().anyMatch(url -> url.getScheme().equals("https"))) {
+            var _ = contexts.current();
+        }
+        return new EtcdConnections(contexts, named ? () -> "" : local::url);
+    }
+
+    /// A warning if the API accepts the certificates of a cluster secret.
+    Optional<String> apiCaWarning() throws UnusableTls {
+        Optional<Path> file = file("api_cafile");
+        boolean derived = file.isPresent()
+                && Pem.certificates(file.get()).stream().anyMatch(ca -> DerivedCaName.of(ca.getSubjectX500Principal())
+                        .isPresent());
+        return file.filter(_ -> derived)
+                .map(path -> "api_cafile " + path
+                        + " has the CA of a cluster secret, so every certificate of etcdctl cert issue can run units as root,"
+                        + " even after etcdctl cert revoke; use a separate CA for the fleet API");
     }
 
     /// Who may use the API over TCP.

@@ -4,7 +4,6 @@ import io.muster.common.net.Deadline;
 import io.muster.common.os.MemberRefusal;
 import io.muster.common.os.Reason;
 import io.muster.common.os.ServiceCondition;
-import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import io.muster.fleet.plan.Machine;
 import io.muster.fleet.store.KeyspaceUnavailable;
@@ -16,7 +15,6 @@ import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.fleetd.store.LocalState;
 import io.muster.keyspace.Key;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -184,6 +182,7 @@ final class RunningNode {
                 options.flag("fence"),
                 options.flag("disable_remote_journal"),
                 REMOVAL_FILE);
+        options.apiCaWarning().ifPresent(LOG::warn);
         KeyspaceClient client = client(options);
         return new Turn(options, machine, client, new FleetNode(settings, client, systemd));
     }
@@ -191,12 +190,7 @@ final class RunningNode {
     private static KeyspaceClient client(Options options) throws UnusableTls {
         Optional<String> authorization = options.etcdCredentials()
                 .map(pair -> "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8)));
-        Optional<TlsFiles> tls = options.etcdTls();
-        // Without a context the client reads all of the machine's authorities, which only https needs.
-        HttpClient http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(tls.isPresent() ? tls.get().context() : TlsFiles.trustingNobody())
-                .build();
-        return new KeyspaceClient(options.etcdServers(), options.etcdRequestTimeout(), authorization, http);
+        return new KeyspaceClient(
+                options.etcdServers(), options.etcdRequestTimeout(), authorization, options.etcdConnections());
     }
 }

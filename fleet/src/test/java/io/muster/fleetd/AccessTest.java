@@ -41,10 +41,7 @@ class AccessTest {
     private static final Access OPEN = new Access(true, Optional.empty(), Optional.empty());
 
     private final KeyspaceClient client = new KeyspaceClient(
-            List.of(URI.create("http://127.0.0.1:1")),
-            Duration.ofSeconds(1),
-            Optional.empty(),
-            HttpClient.newHttpClient());
+            List.of(URI.create("http://127.0.0.1:1")), Duration.ofSeconds(1), Optional.empty(), Clients.connections());
     private final FleetApi api = new FleetApi(
             new Registry(client, Key.of("/fleet")),
             List::of,

@@ -3,6 +3,7 @@ package io.muster.fleetd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.MachineServer;
 import io.muster.embedded.MusterCluster;
 import io.muster.fleet.json.JsonValue;
 import io.muster.fleet.store.Registry;
@@ -33,17 +34,19 @@ class HeapTest {
     /// Takes the URL of etcd and a directory, in which it writes the API's port.
     static final class Daemon {
         public static void main(String[] arguments) throws Exception {
-            var options = new Options(Map.of(
-                    "etcd_servers",
-                    arguments[0],
-                    "etcd_key_prefix",
-                    ROOT.path(),
-                    "etcd_request_timeout",
-                    "30",
-                    "units_directory",
-                    arguments[1] + "/units",
-                    "api_open",
-                    "true"));
+            var options = new Options(
+                    Map.of(
+                            "etcd_servers",
+                            arguments[0],
+                            "etcd_key_prefix",
+                            ROOT.path(),
+                            "etcd_request_timeout",
+                            "30",
+                            "units_directory",
+                            arguments[1] + "/units",
+                            "api_open",
+                            "true"),
+                    MachineServer.of(""));
             var node = new RunningNode("m1", () -> options, new MemorySystemd());
             node.api().listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             node.start();

@@ -3,6 +3,7 @@ package io.muster.fleetd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.MachineServer;
 import io.muster.common.tls.TlsFiles;
 import io.muster.embedded.MusterCluster;
 import io.muster.fleet.plan.Machine;
@@ -36,7 +37,7 @@ class RunningNodeTest {
     private RunningNode launch(MusterCluster etcd, Path directory) throws Exception {
         given.put("etcd_servers", etcd.clientUrls().getFirst().toString());
         given.put("units_directory", directory.resolve("units").toString());
-        RunningNode node = new RunningNode("m1", () -> new Options(given), systemd);
+        RunningNode node = new RunningNode("m1", () -> new Options(given, MachineServer.of("")), systemd);
         node.start();
         return node;
     }

@@ -3,6 +3,7 @@ package io.muster.locksmith;
 import io.muster.client.Cluster;
 import io.muster.client.ClusterUnavailable;
 import io.muster.client.CommandFailure;
+import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.client.HttpRequest;
 import io.muster.client.socket.HttpResponse;
@@ -26,13 +27,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /// The lock in the keyspace of a cluster, which is asked over HTTP.
 final class ClusterLock {
     private final Cluster cluster;
+    private final Supplier<String> localUrl;
     private final RebootLock lock;
 
-    ClusterLock(Cluster cluster, String group) {
+    /// @param localUrl replaces the endpoints unless empty; it changes when the machine adopts a cluster secret
+    ClusterLock(Cluster cluster, Supplier<String> localUrl, String group) {
+        this.localUrl = localUrl;
         this.cluster = cluster;
         this.lock =
                 new RebootLock(command -> outcome(V2Request.of(command)), read -> outcome(V2Request.of(read)), group);
@@ -101,6 +106,10 @@ final class ClusterLock {
     }
 
     private HttpResponse ask(HttpRequest request) throws CommandFailure {
+        String url = localUrl.get();
+        if (!url.isEmpty()) {
+            cluster.replaceEndpoints(List.of(Endpoint.parse(url)));
+        }
         try {
             return cluster.ask(request);
         } catch (ClusterUnavailable e) {

@@ -76,7 +76,7 @@ public final class Locksmithd {
                 return 0;
             }
             Optional<RebootWindow> window = window(environment);
-            var lock = new ClusterLock(options.cluster(errors), options.group());
+            var lock = options.lock(errors);
             var rebooter = new Rebooter(strategy, window, machine, lock, TIME);
             Runtime.getRuntime().addShutdownHook(new Thread(rebooter::release, "release"));
             UpdateEngine.watch(machine);

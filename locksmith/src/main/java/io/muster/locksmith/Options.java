@@ -5,6 +5,7 @@ import io.muster.client.CommandFailure;
 import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
+import io.muster.client.MachineServer;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Booleans;
@@ -53,14 +54,22 @@ record Options(Arguments line, Map<String, String> environment, String prefix) {
         return text(GROUP);
     }
 
-    /// The members that the options name.
-    Cluster cluster(PrintStream errors) throws CommandFailure {
+    /// The lock of the group, at the members that the options name, or else at this machine's server.
+    ClusterLock lock(PrintStream errors) throws CommandFailure {
+        MachineServer local = MachineServer.of(environment);
+        boolean named = line.isGiven(ENDPOINT) || environment.containsKey(prefix + "ENDPOINT");
+        return new ClusterLock(cluster(local, named, errors), named ? () -> "" : local::url, group());
+    }
+
+    private Cluster cluster(MachineServer local, boolean named, PrintStream errors) throws CommandFailure {
         try {
-            List<Endpoint> endpoints = Arrays.stream(text(ENDPOINT).split(",", -1))
+            TlsOptions tls = new TlsOptions(text(CERT_FILE), text(KEY_FILE), text(CA_FILE)).orLocal(local, named);
+            String urls = named ? text(ENDPOINT) : local.defaultUrls(text(ENDPOINT));
+            List<Endpoint> endpoints = Arrays.stream(urls.split(",", -1))
                     .map(String::strip)
                     .map(Endpoint::parse)
                     .toList();
-            TlsOptions tls = new TlsOptions(text(CERT_FILE), text(KEY_FILE), text(CA_FILE));
+
             return new Cluster(
                     endpoints,
                     TIMEOUT,

@@ -23,7 +23,7 @@ record Verbs(Options options, Machine machine, PrintStream out, PrintStream erro
     }
 
     private ClusterLock lock() throws CommandFailure {
-        return new ClusterLock(options.cluster(errors), options.group());
+        return options.lock(errors);
     }
 
     private String machine(List<String> words) throws CommandFailure {

@@ -1,15 +1,25 @@
 package io.muster.locksmith;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.client.CommandFailure;
+import io.muster.client.MachineServer;
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.flags.Arguments;
 import io.muster.embedded.FaultProxy;
+import io.muster.embedded.MusterCluster;
+import io.muster.keyspace.reboot.LockOutcome;
+import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +74,30 @@ class LocksmithctlTest {
     void unlockCreatesAMissingLock() {
         assertEquals(Told.failure("Error unlocking: holder does not exist"), run("unlock"));
         assertTrue(member.requests().stream().anyMatch(request -> request.startsWith("PUT /v2/keys/coreos.com/")));
+    }
+
+    @Test
+    void theLockWaitsForTheCertificateOfASecuredMachine() throws Exception {
+        Path secret = Files.writeString(
+                directory.resolve("secret"),
+                ClusterSecret.generate(new SecureRandom()).reveal());
+        String tls = directory.resolve("tls").toString();
+        String url = "https://127.0.0.1:" + Ports.free();
+        ClusterLock lock = Options.read(
+                        Arguments.leading(Options.ALL, List.of()), Map.of(MachineServer.VARIABLE, tls), "LOCKSMITHD_")
+                .lock(System.err);
+        String error = assertThrows(CommandFailure.class, lock::status).lines();
+        assertTrue(error.contains("has not yet written a client certificate"), error);
+
+        try (var _ = MusterCluster.builder()
+                .flags(
+                        "--cluster-secret-file=" + secret,
+                        "--cluster-secret-transition",
+                        "--local-tls-dir=" + tls,
+                        "--listen-client-urls=" + url)
+                .start()) {
+            Eventually.await("the lock", () -> lock.hold("m0") instanceof LockOutcome.Done);
+        }
     }
 
     @Test

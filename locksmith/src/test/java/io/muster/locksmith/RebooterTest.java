@@ -81,7 +81,7 @@ class RebooterTest {
         machine = new Machine(root, Map.of("PATH", root + ":/usr/bin:/bin", "ROOT", root.toString()));
         var options = new Options(
                 Arguments.leading(Options.ALL, List.of("--endpoint", member.url())), Map.of(), "LOCKSMITHD_");
-        lock = new ClusterLock(options.cluster(System.err), "");
+        lock = options.lock(System.err);
     }
 
     @AfterEach

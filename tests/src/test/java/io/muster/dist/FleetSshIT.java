@@ -12,6 +12,7 @@ import io.muster.fleet.store.Registry;
 import io.muster.fleet.store.UnitStatus;
 import io.muster.fleet.unit.TargetState;
 import io.muster.fleet.unit.UnitFile;
+import io.muster.fleetd.Clients;
 import io.muster.fleetd.store.KeyspaceClient;
 import io.muster.keyspace.Key;
 import io.muster.testing.Eventually;
@@ -23,7 +24,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -128,8 +128,8 @@ class FleetSshIT {
 
     /// A machine with a unit, as a daemon of fleet 1.0.0 writes them.
     private void fill() {
-        try (KeyspaceClient client = new KeyspaceClient(
-                List.of(URI.create(keyspace)), LIMIT, Optional.empty(), HttpClient.newHttpClient())) {
+        try (KeyspaceClient client =
+                new KeyspaceClient(List.of(URI.create(keyspace)), LIMIT, Optional.empty(), Clients.connections())) {
             Key root = Key.of("/_coreos.com/fleet");
             new Machines(client, root)
                     .announce(new Registration(new Machine(MACHINE, "127.0.0.1", Map.of()), false, ""), TTL);

@@ -1,6 +1,6 @@
 package io.muster.offline;
 
-import io.muster.common.tls.TlsFiles;
+import io.muster.common.tls.TlsSource;
 import io.muster.common.tls.UnusableTls;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -243,7 +243,7 @@ public final class QuorumRecovery implements AutoCloseable {
     /// Why the recovery could create a second cluster beside a working one; empty if nothing suggests that.
     ///
     /// @param assumeLost peer URLs that count as lost although something accepts connections there
-    public static Optional<String> objection(Reach reach, TlsFiles tls, List<String> assumeLost)
+    public static Optional<String> objection(Reach reach, TlsSource tls, List<String> assumeLost)
             throws InterruptedException, UnusableTls {
         long self = reach.identity().memberId();
         List<PeerProbe> probes;
@@ -275,7 +275,7 @@ public final class QuorumRecovery implements AutoCloseable {
                 .filter(probe -> probe instanceof PeerProbe.Unverified && !assumeLost.contains(probe.url()))
                 .findFirst()
                 .map(probe -> "cannot tell whether a member runs at " + probe.describe()
-                        + ". Stop it, or pass this member's --peer-cert-file, --peer-key-file and --peer-trusted-ca-file. If it is not a member, pass --assume-lost "
+                        + ". Stop it, or pass this member's --peer-cert-file, --peer-key-file and --peer-trusted-ca-file, or its --cluster-secret-file. If it is not a member, pass --assume-lost "
                         + probe.url());
     }
 

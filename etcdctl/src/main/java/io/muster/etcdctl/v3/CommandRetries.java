@@ -114,7 +114,9 @@ final class CommandRetries implements RetryPolicy<CallFailure> {
     @Override
     public void unreachable(int member, Unreachable cause) throws CallFailure, InterruptedException {
         accepted = cause.accepted() && (accepted || reasons.isEmpty());
-        reasons.add(urls.get(member) + (cause.accepted() ? ": gRPC handshake failed: " : ": ") + cause.reason());
+        reasons.add(urls.get(member)
+                + (cause.accepted() ? ": gRPC handshake failed: " : ": ")
+                + options.contexts().explain(cause.reason()));
         if (reasons.size() < urls.size()) {
             return;
         }

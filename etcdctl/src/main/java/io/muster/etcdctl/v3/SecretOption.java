@@ -1,5 +1,7 @@
 package io.muster.etcdctl.v3;
 
+import io.muster.client.CommandFailure;
+import io.muster.client.MachineServer;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
 import io.muster.common.secret.SecretFile;
@@ -16,12 +18,27 @@ public final class SecretOption {
             Flag.text("cluster-secret-file", "file with the cluster secret; connects as root, instead of TLS files");
 
     /// Where a packaged machine keeps its secret.
-    public static final String MACHINE_FILE = "/var/lib/muster-secret/cluster-secret";
+    public static final String MACHINE_FILE = MachineServer.SECRET_DIRECTORY + "/cluster-secret";
 
     // A line may be read for both APIs, but a pipe has its content only once.
     private static final Map<Path, SecretFile> PIPES = new ConcurrentHashMap<>();
 
     private SecretOption() {}
+
+    /// Whether a secret is given, or the machine has one.
+    public static boolean applies(Invocation run) {
+        return run.line().isGiven(FLAG)
+                || MachineServer.of(run.host().variable(MachineServer.VARIABLE)).isSecured();
+    }
+
+    /// Like [#read], for a v3 command that needs no other connection option.
+    public static @Nullable SecretFile of(Invocation run) throws CommandFailure {
+        try {
+            return read(run.line(), run.line().text(FLAG));
+        } catch (IllegalArgumentException e) {
+            throw Invocation.usage(String.valueOf(e.getMessage()));
+        }
+    }
 
     /// The loaded file; null if none is named.
     ///

@@ -4,6 +4,8 @@ import com.google.protobuf.Message;
 import io.muster.client.CommandFailure;
 import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
+import io.muster.client.ExitCode;
+import io.muster.common.tls.UnusableTls;
 import io.muster.grpc.client.EtcdAccess;
 import io.muster.grpc.client.EtcdClient;
 import io.muster.grpc.v3.StatusRequest;
@@ -13,8 +15,6 @@ import java.net.URISyntaxException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import javax.net.ssl.SSLContext;
 
 /// An [EtcdClient] with the options of the command line and with [CommandRetries]. Thread-safe.
 public final class V3Client implements AutoCloseable {
@@ -25,19 +25,23 @@ public final class V3Client implements AutoCloseable {
     V3Client(V3Options options, List<String> endpoints) throws CommandFailure {
         this.options = options;
         List<URI> uris = new ArrayList<>();
-        SSLContext context = null;
+
         for (String url : endpoints) {
             Endpoint endpoint = options.endpoint(url);
-            if (endpoint.secure() && context == null) {
-                context = options.tls().context();
+            if (endpoint.secure()) {
+                try {
+                    var _ = options.contexts().current();
+                } catch (UnusableTls e) {
+                    throw new CommandFailure(ExitCode.BAD_ARGUMENTS, e.line());
+                }
             }
             uris.add(uri(endpoint));
             urls.add(endpoint.url());
         }
-        SSLContext tls = context;
+
         Credentials user = options.credentials();
         var login = user == null ? null : new EtcdAccess.Login(user.user(), user.password());
-        this.client = new EtcdClient(new EtcdAccess(uris, () -> Objects.requireNonNull(tls), login, options.limits()));
+        this.client = new EtcdClient(new EtcdAccess(uris, options.contexts()::reloaded, login, options.limits()));
     }
 
     /// Calls the method that takes this request, within the command timeout.

@@ -5,6 +5,8 @@ import io.muster.client.CommandFailure;
 import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
+import io.muster.client.MachineServer;
+import io.muster.client.TlsContexts;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
@@ -86,6 +88,7 @@ public final class V3Options {
     private final Arguments line;
     private final Host host;
     private final TlsOptions tls;
+    private final TlsContexts contexts;
     private final @Nullable Credentials credentials;
     private final List<String> endpoints = new ArrayList<>();
 
@@ -113,20 +116,26 @@ public final class V3Options {
                 throw Invocation.usage("--" + size.name() + " " + line.text(size) + " is negative; use 0 for no limit");
             }
         }
+        MachineServer local = MachineServer.of(host.variable(MachineServer.VARIABLE));
         try {
             this.tls = new TlsOptions(
-                    line.text(CERT),
-                    line.text(KEY),
-                    line.text(CA_CERT),
-                    !line.isSet(SKIP_VERIFY),
-                    SecretOption.read(line, line.text(SecretOption.FLAG)));
+                            line.text(CERT),
+                            line.text(KEY),
+                            line.text(CA_CERT),
+                            !line.isSet(SKIP_VERIFY),
+                            SecretOption.read(line, line.text(SecretOption.FLAG)))
+                    .orLocal(
+                            local,
+                            line.isGiven(ENDPOINTS) || !line.text(DISCOVERY_SRV).isEmpty());
         } catch (IllegalArgumentException e) {
             throw Invocation.usage(String.valueOf(e.getMessage()));
         }
+        this.contexts = new TlsContexts(tls);
         this.credentials = readCredentials();
         String domain = line.text(DISCOVERY_SRV);
         if (domain.isEmpty()) {
-            for (String url : line.text(ENDPOINTS).split(",", -1)) {
+            String urls = line.isGiven(ENDPOINTS) ? line.text(ENDPOINTS) : local.defaultUrls(line.text(ENDPOINTS), tls);
+            for (String url : urls.split(",", -1)) {
                 // A list that a script has built may end with a comma.
                 if (!url.isBlank()) {
                     endpoints.add(url.strip());
@@ -275,6 +284,10 @@ public final class V3Options {
     /// 0 for no limit.
     long maxResponseBytes() {
         return line.number(MAX_RESPONSE);
+    }
+
+    TlsContexts contexts() {
+        return contexts;
     }
 
     TlsOptions tls() {

@@ -20,7 +20,6 @@ import io.muster.keyspace.wire.V2Request;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -46,8 +45,9 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
 
     /// @param limit the time for one request to one member
     /// @param authorization the header of that name
-    public KeyspaceClient(List<URI> members, Duration limit, Optional<String> authorization, HttpClient http) {
-        this.transport = new PooledTransport(http, limit, authorization);
+    public KeyspaceClient(
+            List<URI> members, Duration limit, Optional<String> authorization, EtcdConnections connections) {
+        this.transport = new PooledTransport(connections, limit, authorization);
         this.failover = new Failover<>(members, 0, transport);
         this.current = new AtomicReference<>(members.getFirst());
     }
@@ -125,7 +125,7 @@ public final class KeyspaceClient implements SharedKeyspace, AutoCloseable {
     @Override
     public void close() {
         endWatches();
-        transport.http().shutdown();
+        transport.connections().close();
     }
 
     /// Waits for the next change at or below a key, for some time at most. That time also counts while a

@@ -5,7 +5,6 @@ import io.muster.client.MemberUnreachable;
 import io.muster.client.Transport;
 import io.muster.client.socket.HttpResponse;
 import io.muster.common.net.Deadline;
-import io.muster.common.os.Reason;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -26,11 +25,13 @@ import org.jspecify.annotations.Nullable;
 /// The transport over the JDK's keep-alive connections.
 ///
 /// @param timeout for the response headers of one member
-record PooledTransport(HttpClient http, Duration timeout, Optional<String> authorization)
+record PooledTransport(EtcdConnections connections, Duration timeout, Optional<String> authorization)
         implements Transport<URI, InterruptedException> {
     @Override
-    public HttpResponse send(URI member, HttpRequest request, Deadline deadline)
+    public HttpResponse send(URI given, HttpRequest request, Deadline deadline)
             throws IOException, InterruptedException {
+        URI member = connections.resolve(given);
+        HttpClient http = connections.to(member);
         try {
             if (!request.longPoll()) {
                 return complete(http.send(build(member, request, timeout), BodyHandlers.ofByteArray()));
@@ -42,10 +43,18 @@ record PooledTransport(HttpClient http, Duration timeout, Optional<String> autho
         }
     }
 
+    @Override
+    public String serverError(URI member, int status) {
+        return Transport.super.serverError(connections.resolve(member), status);
+    }
+
     /// The complete response; empty when it takes longer than `limit`.
-    Optional<HttpResponse> poll(URI member, HttpRequest request, Duration limit)
+    Optional<HttpResponse> poll(URI given, HttpRequest request, Duration limit)
             throws IOException, InterruptedException {
-        var pending = http.sendAsync(build(member, request, limit.plusSeconds(1)), BodyHandlers.ofByteArray());
+        URI member = connections.resolve(given);
+        var pending = connections
+                .to(member)
+                .sendAsync(build(member, request, limit.plusSeconds(1)), BodyHandlers.ofByteArray());
         try {
             return Optional.of(complete(pending.get(limit.toMillis(), TimeUnit.MILLISECONDS)));
         } catch (TimeoutException e) {
@@ -79,9 +88,9 @@ record PooledTransport(HttpClient http, Duration timeout, Optional<String> autho
     }
 
     // The JDK's ConnectException has no message.
-    private static IOException failure(URI member, @Nullable Throwable cause) {
+    private IOException failure(URI member, @Nullable Throwable cause) {
         return cause instanceof ConnectException
                 ? new MemberUnreachable(member + ": cannot connect")
-                : new IOException(member + ": " + Reason.of(cause), cause);
+                : new IOException(member + ": " + connections.explain(member, cause), cause);
     }
 }

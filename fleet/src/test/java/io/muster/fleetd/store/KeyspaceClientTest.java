@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.muster.fleet.store.KeyspaceUnavailable;
+import io.muster.fleetd.Clients;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.Event;
 import io.muster.keyspace.Key;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
@@ -79,7 +79,7 @@ class KeyspaceClientTest {
                 Arrays.stream(statuses).mapToObj(this::member).toList(),
                 Duration.ofSeconds(20),
                 Optional.empty(),
-                HttpClient.newHttpClient());
+                Clients.connections());
     }
 
     private URI member(int status) {

@@ -45,14 +45,17 @@ final class LocalCertificate {
         this.source = SecretTls.ofClient(secret, new CertifiedClient.User(LocalTls.USER, 0));
     }
 
-    /// Empty if the server has no directory for the files, or no `https` client URL.
+    /// Empty if the server has no directory for the files, or listens only on Unix sockets.
     static Optional<LocalCertificate> of(ServerConfig config, SecretConfig secret) {
         Optional<Path> directory = Optional.ofNullable(secret.localTlsDir())
                 .or(() -> Optional.of(Path.of(LocalTls.DEFAULT_DIRECTORY)).filter(LocalCertificate::isOwn));
         return directory.flatMap(path -> config.addresses().listenClients().stream()
-                .filter(url -> url.text().startsWith("https:"))
-                .map(url -> UrlSyntax.isWildcard(url.host()) ? ServerUrl.parse("https://127.0.0.1:" + url.port()) : url)
-                .min(Comparator.comparing(url -> !url.isLoopback()))
+                .filter(url -> url.text().startsWith("http"))
+                .map(url -> UrlSyntax.isWildcard(url.host())
+                        ? ServerUrl.parse(url.text().split(":", 2)[0] + "://127.0.0.1:" + url.port())
+                        : url)
+                .min(Comparator.comparing((ServerUrl url) -> !url.text().startsWith("https:"))
+                        .thenComparing(url -> !url.isLoopback()))
                 .map(url -> new LocalCertificate(secret.settings(), path, url.text())));
     }
 

@@ -8,6 +8,7 @@ import io.muster.common.net.Deadline;
 import io.muster.common.net.TcpDialer;
 import io.muster.common.net.UnixSocket;
 import io.muster.common.os.Reason;
+import io.muster.common.tls.UnusableTls;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.SocketTimeoutException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,7 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     private final @Nullable Credentials credentials;
     private final Trace trace;
     private volatile Failover<Endpoint, CommandFailure> failover;
-    private volatile @Nullable SSLSocketFactory secureSockets;
+    private @Nullable TlsContexts contexts;
 
     /// An observer of each request before it is sent.
     public interface Trace {
@@ -181,6 +183,10 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
             String authorization = credentials == null ? "" : credentials.header();
             byte[] bytes = request.bytes(endpoint.authority(), endpoint.path(), "muster-etcdctl", authorization);
             return exchange.run(endpoint.authority(), bytes, headBefore, allBefore);
+        } catch (SSLHandshakeException e) {
+            // In TLS 1.3, a server rejects the certificate after the client has finished its handshake.
+            throw new MemberUnreachable(
+                    "client: endpoint " + endpoint.url() + ": " + contexts().explain(Reason.of(e)));
         }
     }
 
@@ -195,20 +201,37 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
         if (!tls.objection(endpoint).isEmpty()) {
             throw new MemberUnreachable(tls.objection(endpoint));
         }
-        if (endpoint.secure() && secureSockets == null) {
-            // Reading files must not use up the member's time.
-            secureSockets = tls.context().getSocketFactory();
-        }
+        // Reading files must not use up the member's time.
+        SSLSocketFactory secure = endpoint.secure() ? secureSockets() : null;
         Deadline limit = Deadline.in(timeout).earlier(deadline);
         try {
-            SSLSocketFactory secure = endpoint.secure() ? secureSockets : null;
+
             return Connection.of(
                     Endpoint.isSocket(endpoint.url())
                             ? UnixSocket.dial(Endpoint.socketFile(endpoint.url()), endpoint.host(), secure, limit)
                             : TcpDialer.dial(endpoint.host(), endpoint.port(), secure, limit));
         } catch (IOException e) {
-            throw new MemberUnreachable(String.valueOf(e.getMessage()));
+            throw new MemberUnreachable(contexts().explain(String.valueOf(e.getMessage())));
         }
+    }
+
+    private SSLSocketFactory secureSockets() throws MemberUnreachable, CommandFailure {
+        try {
+            return contexts().current().getSocketFactory();
+        } catch (UnusableTls e) {
+            // The machine's files appear when its server starts, so callers that wait for a member wait for them too.
+            if (tls.local() != null) {
+                throw new MemberUnreachable(e.line());
+            }
+            throw new CommandFailure(ExitCode.BAD_ARGUMENTS, e.line());
+        }
+    }
+
+    private synchronized TlsContexts contexts() {
+        if (contexts == null) {
+            contexts = new TlsContexts(tls);
+        }
+        return contexts;
     }
 
     @Override

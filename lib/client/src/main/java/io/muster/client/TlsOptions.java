@@ -1,17 +1,9 @@
 package io.muster.client;
 
-import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.SecretFile;
-import io.muster.common.secret.SecretSettings;
-import io.muster.common.secret.SecretTls;
-import io.muster.common.tls.TlsFiles;
-import io.muster.common.tls.UnusableTls;
-import java.nio.file.Path;
-import java.time.InstantSource;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The options for HTTPS, as given. The files are read at the first HTTPS connection.
+/// The options for HTTPS, as given. [TlsContexts] reads the files.
 ///
 /// @param certificate the client certificate with its chain; empty for none
 /// @param key its private key
@@ -23,7 +15,13 @@ public record TlsOptions(
         String key,
         String authorities,
         boolean verify,
-        @Nullable SecretFile secret) {
+        @Nullable SecretFile secret,
+        @Nullable Local local) {
+    /// The use of the machine's certificate.
+    ///
+    /// @param required false if the endpoints may also be unrelated servers
+    public record Local(MachineServer server, boolean required) {}
+
     public TlsOptions {
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new IllegalArgumentException("--cert-file and --key-file go together: give both or none");
@@ -32,6 +30,10 @@ public record TlsOptions(
             throw new IllegalArgumentException(
                     "--cluster-secret-file replaces the other TLS options; omit it, or omit those and their ETCDCTL_* variables");
         }
+    }
+
+    public TlsOptions(String certificate, String key, String authorities, boolean verify, @Nullable SecretFile secret) {
+        this(certificate, key, authorities, verify, secret, null);
     }
 
     public TlsOptions(String certificate, String key, String authorities) {
@@ -50,21 +52,20 @@ public record TlsOptions(
                 : "the endpoint " + endpoint.url() + " has no TLS, which a cluster secret requires; use an https URL";
     }
 
-    public SSLContext context() throws CommandFailure {
-        try {
-            if (secret != null) {
-                return SecretTls.ofClient(
-                                new SecretSettings(secret, false, InstantSource.system()), new CertifiedClient.Holder())
-                        .context(_ -> {});
-            }
-            TlsFiles files = new TlsFiles(path(certificate), path(key), path(authorities));
-            return verify ? files.context() : files.unverifiedContext();
-        } catch (UnusableTls e) {
-            throw new CommandFailure(ExitCode.BAD_ARGUMENTS, e.line());
-        }
+    /// Whether the user has set any option.
+    public boolean isGiven() {
+        return secret != null || !certificate.isEmpty() || !authorities.isEmpty() || !verify;
     }
 
-    private static @Nullable Path path(String file) {
-        return file.isEmpty() ? null : Path.of(file);
+    /// These options, or the machine's certificate if none is set.
+    ///
+    /// @param named whether the user chose the endpoints
+    public TlsOptions orLocal(MachineServer server, boolean named) {
+        return isGiven() ? this : new TlsOptions("", "", "", true, null, new Local(server, !named));
+    }
+
+    /// Only the given files, for a server outside the cluster.
+    public TlsOptions onlyFiles() {
+        return new TlsOptions(certificate, key, authorities, verify, null);
     }
 }

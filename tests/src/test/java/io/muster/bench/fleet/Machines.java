@@ -1,6 +1,7 @@
 package io.muster.bench.fleet;
 
 import io.muster.fleet.plan.Machine;
+import io.muster.fleetd.Clients;
 import io.muster.fleetd.MemorySystemd;
 import io.muster.fleetd.machine.FleetNode;
 import io.muster.fleetd.store.KeyspaceClient;
@@ -83,7 +84,8 @@ final class Machines implements AutoCloseable {
 
     /// A client with the defaults of the daemon.
     KeyspaceClient client() {
-        return new KeyspaceClient(List.of(keyspace), Duration.ofSeconds(1), Optional.empty(), http);
+        return new KeyspaceClient(
+                List.of(keyspace), Duration.ofSeconds(1), Optional.empty(), Clients.connections(http));
     }
 
     long requests() {

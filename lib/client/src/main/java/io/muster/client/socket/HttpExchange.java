@@ -1,11 +1,13 @@
 package io.muster.client.socket;
 
 import io.muster.common.net.Deadline;
+import io.muster.common.net.TcpDialer;
 import java.io.ByteArrayOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -44,8 +46,13 @@ public final class HttpExchange implements AutoCloseable {
     /// @throws SocketTimeoutException when a deadline passes
     public HttpResponse run(String host, byte[] request, Deadline headBefore, Deadline allBefore) throws IOException {
         deadline = headBefore.earlier(allBefore);
-        connection.out().write(request);
-        connection.out().flush();
+        write(request);
+        if (!fill()) {
+            throw new EOFException("EOF");
+        }
+        if (buffer[0] == TcpDialer.TLS_ALERT) {
+            throw new IOException(TcpDialer.TLS_EXPECTED);
+        }
         int status = readStatus();
         Map<String, String> headers = readHeaders();
         while (status / 100 == 1) {
@@ -63,6 +70,17 @@ public final class HttpExchange implements AutoCloseable {
     @Override
     public void close() throws IOException {
         connection.close();
+    }
+
+    private void write(byte[] request) throws IOException {
+        try {
+            connection.out().write(request);
+            connection.out().flush();
+        } catch (SocketException e) {
+            // A server that has rejected the certificate has left an alert, which says more than a broken pipe.
+            var _ = fill();
+            throw e;
+        }
     }
 
     private int readStatus() throws IOException {

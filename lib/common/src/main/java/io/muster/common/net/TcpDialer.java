@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The dialer of TCP and TLS connections.
 public final class TcpDialer {
+    /// The first byte with which a TLS port responds to plain text.
+    public static final char TLS_ALERT = 0x15;
+
+    public static final String TLS_EXPECTED = "the port expects TLS; use an https:// URL";
+
     private TcpDialer() {}
 
     /// Opens a connection. It tries every address of the host in turn.

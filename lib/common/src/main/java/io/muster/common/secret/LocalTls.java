@@ -8,6 +8,8 @@ import java.nio.file.Path;
 public record LocalTls(Path directory) {
     public static final String DEFAULT_DIRECTORY = "/run/muster/tls";
 
+    public static final String ENDPOINTS_FILE = "endpoints";
+
     /// The name in the certificate.
     public static final String USER = "root";
 
@@ -15,8 +17,8 @@ public record LocalTls(Path directory) {
         return TlsIdentity.filesIn(directory);
     }
 
-    /// The file with the server's `https` client URL for this machine. It is written last.
+    /// The file with the server's client URL for this machine. It is written last.
     public Path endpointsFile() {
-        return directory.resolve("endpoints");
+        return directory.resolve(ENDPOINTS_FILE);
     }
 }

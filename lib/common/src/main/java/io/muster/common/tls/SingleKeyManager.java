@@ -17,10 +17,21 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
 
     private final List<X509Certificate> chain;
     private final PrivateKey key;
+    private final boolean always;
 
     SingleKeyManager(List<X509Certificate> chain, PrivateKey key) {
+        this(chain, key, true);
+    }
+
+    private SingleKeyManager(List<X509Certificate> chain, PrivateKey key, boolean always) {
+        this.always = always;
         this.chain = chain;
         this.key = key;
+    }
+
+    /// The same for a client that withholds the certificate unless the server lists its issuer.
+    SingleKeyManager onlyOnRequest() {
+        return new SingleKeyManager(chain, key, false);
     }
 
     X509Certificate leaf() {
@@ -49,12 +60,12 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
 
     @Override
     public @Nullable String chooseClientAlias(String[] types, Principal[] issuers, Socket socket) {
-        return alias(types);
+        return clientAlias(types, issuers);
     }
 
     @Override
     public @Nullable String chooseEngineClientAlias(String[] types, Principal[] issuers, SSLEngine engine) {
-        return alias(types);
+        return clientAlias(types, issuers);
     }
 
     @Override
@@ -65,6 +76,12 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
     @Override
     public @Nullable String chooseEngineServerAlias(String type, Principal[] issuers, SSLEngine engine) {
         return alias(type);
+    }
+
+    private @Nullable String clientAlias(String[] types, Principal @Nullable [] issuers) {
+        return always || (issuers != null && Arrays.asList(issuers).contains(leaf().getIssuerX500Principal()))
+                ? alias(types)
+                : null;
     }
 
     private @Nullable String alias(String... types) {

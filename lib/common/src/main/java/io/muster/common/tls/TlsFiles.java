@@ -72,6 +72,18 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
         return context(new TrustManager[] {new CaTrustManager(trustedCas(), check)});
     }
 
+    /// Creates a context that also trusts the machine's CAs, and shows the certificate only to servers that ask for its
+    // issuer.
+    public SSLContext contextForAnyServer() throws UnusableTls {
+        Set<X509Certificate> trusted = new LinkedHashSet<>(trustedCas().certificates());
+        trusted.addAll(new TlsFiles(null, null, List.of()).trustedCas().certificates());
+        return context(
+                certificate == null || key == null
+                        ? null
+                        : new KeyManager[] {identity(certificate, key).onlyOnRequest()},
+                new TrustManager[] {new CaTrustManager(new TrustedCas(trusted), _ -> {})});
+    }
+
     /// Reads the files as [#context()] does, and returns a warning for each expired or not yet valid certificate.
     public List<String> check() throws UnusableTls {
         List<String> warnings = new ArrayList<>();

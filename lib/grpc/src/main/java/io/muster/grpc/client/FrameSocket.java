@@ -195,6 +195,9 @@ final class FrameSocket {
                 if (count < 0) {
                     throw new EOFException();
                 }
+                if (!established && bytes[0] == TcpDialer.TLS_ALERT) {
+                    throw new ProtocolException(TcpDialer.TLS_EXPECTED);
+                }
                 done += count;
                 if (silent) {
                     silent = false;
