@@ -45,6 +45,9 @@ record GlobalOptions(
         TlsOptions tls) {
     private static final String USUAL_URLS = "http://127.0.0.1:2379,http://127.0.0.1:4001";
 
+    // The first mutual handshake of a process can take over a second on a busy machine.
+    private static final Duration SECURED_TIMEOUT = Duration.ofSeconds(3);
+
     static final Flag HELP = Flag.toggle("help", "show help").withLetter("h");
     static final Flag VERSION = Flag.toggle("version", "print the version").withLetter("v");
     private static final Flag DEBUG = Flag.toggle("debug", "print each request as a curl command");
@@ -129,7 +132,9 @@ record GlobalOptions(
                     !line.isSet(NO_SYNC),
                     line.isSet(DEBUG),
                     line.text(OUTPUT),
-                    line.duration(line.duration(TIMEOUT).isZero() ? TOTAL_TIMEOUT : TIMEOUT),
+                    !line.isGiven(TIMEOUT) && (local.isSecured() || !tls.allowsPlain())
+                            ? SECURED_TIMEOUT
+                            : line.duration(line.duration(TIMEOUT).isZero() ? TOTAL_TIMEOUT : TIMEOUT),
                     line.duration(TOTAL_TIMEOUT),
                     credentials(optionOrVariable(line, USERNAME, env), terminal),
                     local.isSecured() ? tls.orLocal(local, named) : tls);

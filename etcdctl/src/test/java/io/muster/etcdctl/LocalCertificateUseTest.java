@@ -88,13 +88,21 @@ class LocalCertificateUseTest {
             foreign().writeTo(root, "rw-------");
             Path wrong = Files.writeString(
                     root.resolve("wrong"), run("3", "secret new").out());
+            cluster.ok("cert issue app --out=" + root + "/app");
+            cluster.ok("cert revoke app");
             String ca = root + "/m0.tls/ca.pem";
             Map.of(
-                            "--endpoints=" + url.replace("https", "http"), "the port expects TLS",
-                            "--cluster-secret-file=" + wrong, "different cluster secret",
-                            "--ca-file=" + ca, "requires a client certificate",
+                            "--endpoints=" + url.replace("https", "http"),
+                            "the port expects TLS",
+                            "--cluster-secret-file=" + wrong,
+                            "different cluster secret",
+                            "--ca-file=" + ca + " --cert-file=" + root + "/app/cert.pem --key-file=" + root
+                                    + "/app/key.pem",
+                            "revoked",
+                            "--ca-file=" + ca,
+                            "requires a client certificate",
                             "--ca-file=" + ca + " --cert-file=" + root + "/cert.pem --key-file=" + root + "/key.pem",
-                                    "revoked, expired or from another CA")
+                            "revoked, expired or from another CA")
                     .forEach((options, cause) -> {
                         assertFails(cause, run("2", "ls " + options));
                         String v3 = options.replace("--ca-file", "--cacert").replaceAll("--(cert|key)-file", "--$1");

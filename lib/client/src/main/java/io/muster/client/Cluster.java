@@ -9,8 +9,10 @@ import io.muster.common.net.TcpDialer;
 import io.muster.common.net.UnixSocket;
 import io.muster.common.os.Reason;
 import io.muster.common.tls.UnusableTls;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.List;
@@ -187,6 +189,8 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
             // In TLS 1.3, a server rejects the certificate after the client has finished its handshake.
             throw new MemberUnreachable(
                     "client: endpoint " + endpoint.url() + ": " + contexts().explain(Reason.of(e)));
+        } catch (EOFException | SocketException e) {
+            throw endpoint.secure() ? new IOException(contexts().explain(Reason.of(e)), e) : e;
         }
     }
 

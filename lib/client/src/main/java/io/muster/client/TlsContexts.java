@@ -4,9 +4,11 @@ import io.muster.common.secret.CertifiedClient;
 import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretSettings;
 import io.muster.common.secret.SecretTls;
+import io.muster.common.tls.Pem;
 import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.UnusableTls;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
@@ -65,6 +67,13 @@ public final class TlsContexts {
 
     /// Adds the likely cause to the reason of a failed connection.
     public synchronized String explain(String reason) {
+        // A member may close the connection of a revoked client after the handshake, without an alert.
+        if (reason.matches("(?is).*(EOF|connection reset|broken pipe|not HTTP/2|closed the connection).*")
+                && isRevocable()) {
+            return reason
+                    + "; the server has stopped, or the client certificate is revoked (etcdctl cert issue creates a new one)"
+                    + reloadFailure;
+        }
         boolean rejected = reason.matches("(?s).*Received fatal alert: (bad_certificate|unknown_ca|certificate_).*");
         if (!rejected && !reason.contains("cluster secret")) {
             return reason + reloadFailure;
@@ -91,6 +100,20 @@ public final class TlsContexts {
             cause = "the server requires a client certificate; give one with its key";
         }
         return reason + ": " + cause + reloadFailure;
+    }
+
+    private boolean isRevocable() {
+        Path file = options.local() == null
+                ? path(options.certificate())
+                : options.local().server().files().certificate();
+        try {
+            return context != null
+                    && file != null
+                    && Files.isRegularFile(file)
+                    && CertifiedClient.of(Pem.certificates(file).getFirst()).isPresent();
+        } catch (UnusableTls e) {
+            return false;
+        }
     }
 
     private SSLContext load() throws UnusableTls {
