@@ -9,5 +9,5 @@ ENV PATH=/usr/local/bin:/opt/muster/bin:/usr/bin:/bin LANG=C.UTF-8 DISC_DATA_DIR
 # where a member that is told no --data-dir keeps what it has: NAME.etcd
 WORKDIR /var/lib/etcd
 EXPOSE 2379 2380 4001 7001 8087
-HEALTHCHECK --interval=10s --timeout=10s --start-period=60s --retries=3 CMD ["/usr/bin/healthcheck"]
+HEALTHCHECK --interval=10s --timeout=30s --start-period=60s --retries=3 CMD ["/usr/bin/healthcheck"]
 ENTRYPOINT ["/usr/bin/entrypoint"]
