@@ -38,7 +38,7 @@ public record MachineServer(File directory, boolean declared) {
     }
 
     /// The URL that the server has published; empty if none is readable. It is plain only while a cluster adopts a
-    // secret.
+    /// secret.
     public String url() {
         File file = new File(directory, LocalTls.ENDPOINTS_FILE);
         try {

@@ -73,7 +73,7 @@ public record TlsFiles(@Nullable Path certificate, @Nullable Path key, List<Path
     }
 
     /// Creates a context that also trusts the machine's CAs, and shows the certificate only to servers that ask for its
-    // issuer.
+    /// issuer.
     public SSLContext contextForAnyServer() throws UnusableTls {
         Set<X509Certificate> trusted = new LinkedHashSet<>(trustedCas().certificates());
         trusted.addAll(new TlsFiles(null, null, List.of()).trustedCas().certificates());
