@@ -206,14 +206,14 @@ class VagrantfileTest < Minitest::Test
     assert_match(/cluster-secret is missing/, refused { load_cluster.bootstrap.check })
   end
 
-  def test_the_secret_is_not_in_a_shared_folder
+  def test_a_shared_folder_with_the_secret_gets_a_warning
     write('app/file', '')
     setting('shared_folders', 'app' => '/app')
-    load_cluster.bootstrap.check
+    assert_silent { load_cluster.bootstrap.check }
     setting('shared_folders', '.' => '/share')
-    assert_match(/would expose/, refused { load_cluster.bootstrap.check })
+    assert_output('', /exposes/) { load_cluster.bootstrap.check }
     write('user-data', USER_DATA)
-    load_cluster.bootstrap.check
+    assert_silent { load_cluster.bootstrap.check }
   end
 
   private
