@@ -56,7 +56,10 @@ record SecretRules(DeclaredMember member, Report.Builder report) {
                     .filter(member::has)
                     .forEach(option -> warn(
                             member.at(option),
-                            option + " needs a cluster secret" + STOPS,
+                            option
+                                    + (option.equals(SIZE)
+                                            ? " has no effect without a cluster secret"
+                                            : " needs a cluster secret" + STOPS),
                             "set cluster_secret, or remove " + option));
         }
         if (!member.hasSecret()) {

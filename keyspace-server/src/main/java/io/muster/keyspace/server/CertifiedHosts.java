@@ -32,7 +32,7 @@ final class CertifiedHosts {
             }
         }
         hosts.addAll(List.of("localhost", "127.0.0.1", "::1"));
-        return hosts.stream().map(host -> host.replaceFirst("%.*", "")).toList();
+        return hosts.stream().map(host -> host.replaceFirst("%.*|\\.$", "")).toList();
     }
 
     private static List<String> machineAddresses() throws UnusableTls {

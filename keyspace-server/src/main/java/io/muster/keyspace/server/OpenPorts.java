@@ -2,6 +2,7 @@ package io.muster.keyspace.server;
 
 import io.muster.http.server.ServerUrl;
 import io.muster.http.tls.ServerTls;
+import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.wire.Diagnosis.Problem;
 import io.muster.keyspace.wire.Exposure;
@@ -32,12 +33,17 @@ record OpenPorts(ServerConfig config, ServerTlsSetup tls) {
         if (open) {
             warnings.add(port.warning());
         }
-        if (config.tls()
-                .secret()
-                .filter(secret -> secret.settings().transition())
-                .isPresent()) {
-            warnings.add(Exposure.TRANSITION.warning());
-        }
+        config.tls().secret().map(SecretConfig::settings).ifPresent(secret -> {
+            if (secret.transition()) {
+                warnings.add(Exposure.TRANSITION.warning());
+            }
+            if (secret.file().isPublic()) {
+                warnings.add(Exposure.PUBLIC_SECRET.warning());
+            }
+            if (secret.file().isUnusable()) {
+                warnings.add(Exposure.UNUSABLE_SECRET.warning());
+            }
+        });
         return warnings;
     }
 

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,7 +80,7 @@ public final class ProxyServer implements RunningServer {
         ClusterEndpoints endpoints = new ClusterEndpoints(
                 file,
                 known,
-                listed(config),
+                fallbacks(config, known),
                 ClusterLookup.hasToken(config) ? ClusterFile.clusterId(config.dataDir()) : 0,
                 () -> ClusterLookup.published(config, 1),
                 config.proxy(),
@@ -183,6 +184,14 @@ public final class ProxyServer implements RunningServer {
                 };
         LOG.info("proxy: using peer urls {}", peerUrls);
         return peerUrls;
+    }
+
+    // The members may have adopted the secret while this proxy was not looking.
+    private static List<String> fallbacks(ServerConfig config, List<String> known) {
+        Stream<String> adopted = known.stream()
+                .filter(url -> config.tls().secret().isPresent() && url.startsWith("http:"))
+                .map(url -> url.replaceFirst("http:", "https:"));
+        return Stream.concat(listed(config).stream(), adopted).toList();
     }
 
     private static List<String> listed(ServerConfig config) {

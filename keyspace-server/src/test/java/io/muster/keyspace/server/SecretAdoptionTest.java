@@ -52,6 +52,10 @@ class SecretAdoptionTest {
             running.put(place, secure.servers.start(plain(place), initial));
         }
         write(plain(first));
+        Place proxy = secure.place("proxy");
+        try (var _ = secure.servers.startProxy(plain(proxy), "--proxy=on", initial)) {
+            write(plain(proxy));
+        }
 
         stop(first);
         String refusal = String.valueOf(
@@ -78,6 +82,9 @@ class SecretAdoptionTest {
             running.put(place, secure.start(place));
             write(place);
         }
+
+        secure.startProxy(proxy, secure.place("gone"));
+        write(proxy);
 
         for (Place place : places) {
             String keys = secure.servers

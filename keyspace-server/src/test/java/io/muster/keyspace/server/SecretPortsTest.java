@@ -14,6 +14,7 @@ import io.muster.common.tls.TlsFiles;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.UnusableTls;
 import io.muster.keyspace.server.Servers.Place;
+import io.muster.keyspace.wire.Exposure;
 import io.muster.member.cluster.CertificateProtocol;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.testing.Eventually;
@@ -179,6 +180,19 @@ class SecretPortsTest {
 
         Eventually.await(
                 "new files", () -> status(local.files().context(), "GET", member.clientUrl() + "/version") == 200);
+    }
+
+    @Test
+    void publicOrBrokenSecretFileIsReportedUntilItIsCorrected() throws Exception {
+        KeyspaceServer server = secure.start(member, SecureServers.initialCluster(member));
+        Path file = Files.writeString(secure.secretFile(member), "MUSTER1-TYPO");
+        assertEquals(List.of(Exposure.UNUSABLE_SECRET.warning()), server.warnings());
+
+        Files.writeString(file, secure.ring.reveal());
+        for (Path path : List.of(root, file)) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
+        assertEquals(List.of(Exposure.PUBLIC_SECRET.warning()), server.warnings());
     }
 
     private void enableAuth() throws Exception {

@@ -89,6 +89,14 @@ public final class Cluster implements Transport<Endpoint, CommandFailure> {
     /// Uses the endpoints that a member reported. The member that has just answered stays the first choice if it
     /// is among them.
     public void replaceEndpoints(List<Endpoint> learned) {
+        // A cluster that is adopting a secret serves https before it advertises it.
+        boolean usable = false;
+        for (Endpoint endpoint : learned) {
+            usable |= tls.objection(endpoint).isEmpty();
+        }
+        if (!usable) {
+            return;
+        }
         String proven = failover.preferred().url();
         int first = learned.size() - 1;
         while (first > 0 && !learned.get(first).url().equals(proven)) {

@@ -70,8 +70,8 @@ public final class TlsContexts {
         // A member may close the connection of a revoked client after the handshake, without an alert.
         if (reason.matches("(?is).*(EOF|connection reset|broken pipe|not HTTP/2|closed the connection).*")
                 && isRevocable()) {
-            return reason
-                    + "; the server has stopped, or the client certificate is revoked (etcdctl cert issue creates a new one)"
+            return reason.replaceFirst("the response is not HTTP/2.*", "the member closed the connection")
+                    + "; the server has stopped or awaits its first quorum, or the client certificate is revoked (etcdctl cert issue creates a new one)"
                     + reloadFailure;
         }
         boolean rejected = reason.matches("(?s).*Received fatal alert: (bad_certificate|unknown_ca|certificate_).*");

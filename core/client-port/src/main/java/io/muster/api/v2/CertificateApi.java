@@ -129,7 +129,8 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
         X509Certificate shown = RequestCertificates.of(exchange.request()).orElse(null);
         if (shown == null || !(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.User user)) {
             throw new Denial(
-                    403, "only a certificate from etcdctl cert issue can be renewed; present it at an https URL");
+                    403,
+                    "only a certificate from etcdctl cert issue can be renewed; present it at an https URL of a member");
         }
         PublicKey key = publicKey(order.publicKey());
         // Read once, so that a concurrent revocation also covers the new certificate.

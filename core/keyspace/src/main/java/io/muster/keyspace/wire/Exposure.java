@@ -2,7 +2,7 @@ package io.muster.keyspace.wire;
 
 import io.muster.keyspace.wire.Diagnosis.Problem;
 
-/// A way to change a cluster without credentials. The log, `node-agent status` and `etcdctl doctor` warn about each.
+/// A weakness in the protection of a cluster. The log, `node-agent status` and `etcdctl doctor` warn about each.
 public enum Exposure {
     V2(
             "auth-v2",
@@ -23,6 +23,14 @@ public enum Exposure {
             "unless the cluster requires passwords, anyone who reaches the proxy's client port can write keys"
                     + Exposure.FLEET,
             Exposure.SECRET + ", listen on 127.0.0.1 only, or use https client URLs with --client-cert-auth"),
+    PUBLIC_SECRET(
+            "secret-readable",
+            "every local user can read --cluster-secret-file, and so control the cluster",
+            "run chmod 600 on the file"),
+    UNUSABLE_SECRET(
+            "secret-file",
+            "--cluster-secret-file is missing or invalid, so the previous secrets stay trusted and the next start will fail",
+            "correct the file; the server's log names the cause"),
     TRANSITION(
             "secret-transition",
             "--cluster-secret-transition allows connections without TLS, and joins without the secret",

@@ -27,8 +27,8 @@ public record SecretConfig(
                 faults.accept("--" + TRANSITION + " needs --" + FILE + "; set both or none");
             }
             if (values.isGiven("cluster-size")) {
-                faults.accept(
-                        "--cluster-size needs --" + FILE + "; without a secret, remove it and use the token's size");
+                // Scripts for etcd set ETCD_CLUSTER_SIZE for their own use.
+                values.warn("--cluster-size has no effect without --" + FILE);
             }
             return Optional.empty();
         }

@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ public final class SecretFile {
     // Guarded by this.
     private String stamp = "";
     private @Nullable SecretRing ring;
+    private boolean unusable;
 
     /// Reads nothing yet.
     public SecretFile(Path path) {
@@ -42,7 +44,9 @@ public final class SecretFile {
         } else if (!now.equals(stamp) && !isPipe()) {
             try {
                 ring = read();
+                unusable = false;
             } catch (UnusableTls e) {
+                unusable = true;
                 LoggerFactory.getLogger(SecretFile.class)
                         .error("the previous cluster secret stays in use: {}", e.line());
             }
@@ -57,6 +61,26 @@ public final class SecretFile {
             return load();
         } catch (UnusableTls e) {
             throw new IllegalStateException(e.line(), e);
+        }
+    }
+
+    /// Whether the secrets in use come from an earlier content, because the file has become unusable.
+    public synchronized boolean isUnusable() {
+        var _ = current();
+        return unusable;
+    }
+
+    /// Whether every user of the machine can read the file.
+    public boolean isPublic() {
+        try {
+            Path real = path.toRealPath();
+            boolean open = Files.getPosixFilePermissions(real).contains(PosixFilePermission.OTHERS_READ);
+            for (Path parent = real.getParent(); open && parent != null; parent = parent.getParent()) {
+                open = Files.getPosixFilePermissions(parent).contains(PosixFilePermission.OTHERS_EXECUTE);
+            }
+            return open;
+        } catch (IOException _) {
+            return false;
         }
     }
 
