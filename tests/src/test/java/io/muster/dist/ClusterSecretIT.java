@@ -45,7 +45,9 @@ class ClusterSecretIT extends OnSystemdMachines {
     void oneFileGivesAClosedClusterThatSurvivesARotation() throws Exception {
         var workstation = new Workstation(machines);
         var page = new MarkdownPage(Path.of(System.getProperty("muster.sources", ".."), "docs/operate/secret.md"));
-        String userData = workstation.complete(page.blockStarting("#cloud-config"));
+        String userData = workstation
+                .complete(page.blockStarting("#cloud-config"))
+                .replace("  fleet:", "    listen-metrics-urls: http://0.0.0.0:2381\n  fleet:");
         List<Container> members = SystemdMachines.bootAll(
                 3,
                 number -> CLOUD_INIT
