@@ -159,13 +159,15 @@ class ClusterSecretIT extends OnSystemdMachines {
                         + (CLOUD_INIT ? "--from-cloud-init" : "--from-configdrive /media/configdrive"));
         secrets.forEach(secret -> assertFalse(shown.contains(secret), shown));
         String search = "grep -rlsF -D skip -e " + String.join(" -e ", secrets);
+
+        assertEquals(
+                "/var/lib/muster-secret/cluster-secret",
+                machine.shell(search + " /var/lib/etcd2 /var/lib/muster* /var/log"));
+        // Last, because the journal records the arguments of runuser.
         assertEquals(
                 "",
                 machine.exec("sh", "-c", AS_NOBODY + search + " /etc /home /media /run /tmp /var")
                         .output());
-        assertEquals(
-                "/var/lib/muster-secret/cluster-secret",
-                machine.shell(search + " /var/lib/etcd2 /var/lib/muster* /var/log"));
     }
 
     // A busy host makes programs time out.

@@ -61,10 +61,7 @@ class LifecycleIT extends OnSystemdMachines {
 
         for (int added = 7; added <= MACHINES; added++) {
             booted.put(added, machines.boot(added, userData));
-            machine(added)
-                    .await(
-                            Workstation.LOCAL_CURL + " https://127.0.0.1:2379/v2/keys/written",
-                            keys -> keys.contains("/written/"));
+            machine(added).await(LocalCurl.of("-sf", "/v2/keys/written"), keys -> keys.contains("/written/"));
             machine(added).shell(page.blockStarting("node-agent join"));
         }
         awaitCluster(4, 5, 6, 7, 8);
@@ -86,8 +83,7 @@ class LifecycleIT extends OnSystemdMachines {
     private void awaitCluster(int... numbers) {
         Container last = machine(numbers[numbers.length - 1]);
         last.await(
-                Workstation.LOCAL_CURL
-                        + " https://127.0.0.1:2379/v2/members | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort | xargs",
+                LocalCurl.of("-sf", "/v2/members") + " | grep -o '[0-9.]*:2380' | cut -d: -f1 | sort | xargs",
                 addresses(numbers)::equals);
         String check = page.blockStarting("node-agent status");
         last.await(check, () -> last.exec("sh", "-ec", check), done -> done.exitCode() == 0);

@@ -8,8 +8,7 @@ import java.util.stream.IntStream;
 
 /// An operator's computer beside a cluster with a secret. It also runs the discovery server.
 final class Workstation {
-    /// curl on a machine of the cluster.
-    static final String LOCAL_CURL = curl("/run/muster/tls");
+
     static final String SECRET_FILE = "/root/secret";
     static final String WRITER = "/root/writer";
 
@@ -70,7 +69,7 @@ final class Workstation {
         host.await("wc -l /tmp/acknowledged", count -> !count.equals(before));
         host.shell("touch /tmp/enough");
         host.await("ls /tmp/stopped", "/tmp/stopped"::equals);
-        String keys = member.shell(LOCAL_CURL + " --retry 9 'https://127.0.0.1:2379/v2/keys/written?quorum=true'");
+        String keys = member.shell(LocalCurl.of("-fsS --retry 9", "/v2/keys/written?quorum=true"));
 
         assertEquals(
                 List.of(),
