@@ -20,6 +20,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The directory of a client's certificate, locked against other `cert` commands. Replaced files keep their owner,
@@ -87,6 +88,20 @@ final class CertDirectory implements AutoCloseable {
                 && Pem.certificates(ca).stream().anyMatch(each -> DerivedCaName.of(each.getSubjectX500Principal())
                         .isEmpty())) {
             throw new IOException(ca + " has a CA that does not come from a cluster secret");
+        }
+    }
+
+    /// Refuses to overwrite the files of another cluster. A directory for a browser has only `ca.pem` to tell by.
+    void requireIssuerIn(Set<String> fingerprints) throws UnusableTls, CommandFailure {
+        for (Path file : List.of(certificate, ca)) {
+            if (Files.exists(file)
+                    && Pem.certificates(file).stream()
+                            .flatMap(each -> DerivedCaName.of(each.getIssuerX500Principal()).stream())
+                            .noneMatch(issuer -> fingerprints.contains(issuer.fingerprint()))) {
+                throw CertVerbs.failure(file + " comes from another cluster, or from a former secret of this one;"
+                        + " choose another --out, or delete the PEM files in " + directory
+                        + " if they are no longer needed");
+            }
         }
     }
 

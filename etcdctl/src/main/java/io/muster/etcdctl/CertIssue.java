@@ -2,14 +2,10 @@ package io.muster.etcdctl;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
-import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.flags.Durations;
 import io.muster.common.flags.Flag;
 import io.muster.common.os.Reason;
 import io.muster.common.secret.CertifiedClient;
-import io.muster.common.secret.Rotation;
-import io.muster.common.secret.SecretFile;
-import io.muster.common.secret.SecretRing;
 import io.muster.common.tls.TlsIdentity;
 import io.muster.common.tls.UnusableTls;
 import io.muster.etcdctl.v3.GoText;
@@ -24,7 +20,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 
 /// `cert issue`. It signs locally, but a member must tell the name's generation.
@@ -51,10 +46,12 @@ final class CertIssue {
         HolderClient holder = HolderClient.open(run);
         String password = run.line().isSet(PKCS12) ? password(run) : null;
         IssueTerms terms = CertVerbs.post(holder, CertificateProtocol.TERMS, client, IssueTerms.class);
-        TlsIdentity identity = newestFirst(holder.secret(), terms.secrets())
+        var secrets = IssuingSecrets.find(holder, terms.secrets());
+        TlsIdentity identity = secrets.newestFirst()
                 .issue(new CertifiedClient.User(client.name(), terms.generation()), Instant.now(), lifetime);
         try (var directory = CertDirectory.open(Files.createDirectories(Path.of(out)))) {
             directory.requireFreeFor(client.name());
+            directory.requireIssuerIn(secrets.known());
             if (password == null) {
                 directory.write(identity);
             } else {
@@ -67,12 +64,7 @@ final class CertIssue {
                 .out()
                 .print("Issued a certificate for " + client.name() + " in " + out + ", valid until "
                         + identity.certificate().getNotAfter().toInstant() + "\n");
-        if (terms.secrets().stage() == Rotation.Stage.MANUAL) {
-            run.host()
-                    .printError("Warning: it is signed by the second line of the members' secret file ("
-                            + terms.secrets().to()
-                            + "); if that is the old secret, issue it again after dropping that line");
-        }
+        secrets.warning().ifPresent(warning -> run.host().printError("Warning: " + warning));
         if (terms.controlsFleet()) {
             run.host()
                     .printError("Warning: " + client.name()
@@ -97,19 +89,5 @@ final class CertIssue {
                     "--pkcs12 needs a password of printable ASCII characters; type it, or pass it on standard input");
         }
         return password;
-    }
-
-    // The new secret signs, so that the certificate outlasts a rotation.
-    private static SecretRing newestFirst(SecretFile file, Rotation members) throws CommandFailure {
-        List<ClusterSecret> secrets = new ArrayList<>();
-        for (String fingerprint : members.fingerprints()) {
-            ClusterSecret secret = file.current()
-                    .find(fingerprint)
-                    .orElseThrow(() -> CertVerbs.failure("the members are rotating their secret, and " + file.path()
-                            + " lacks the one with fingerprint " + fingerprint
-                            + "; use a copy of a member's secret file"));
-            secrets.add(fingerprint.equals(members.to()) ? 0 : secrets.size(), secret);
-        }
-        return new SecretRing(secrets);
     }
 }

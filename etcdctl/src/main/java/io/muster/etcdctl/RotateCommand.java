@@ -111,8 +111,8 @@ final class RotateCommand {
         Path copy = add(first, secret);
         list(first);
         say("The new secret is in " + copy + ". Next:");
-        say("  1. Put it in the user-data of new machines.");
-        say("  2. Give applications new files from etcdctl cert issue, and restart those that read them only once.");
+        say("  1. Give applications new files from etcdctl cert issue, and restart those that read them only once.");
+        say("  2. Put the new secret in the user-data. A machine that boots with it waits for --finish to join.");
         say("  3. Run etcdctl secret rotate --finish, which ends the old secret and its certificates.");
     }
 
@@ -124,7 +124,7 @@ final class RotateCommand {
         }
         requireAllReady(first);
         // Also for the machines that have joined with the old secret.
-        if (own.state().stage() != Stage.FINISHED) {
+        if (!own.state().equals(first.at(Stage.FINISHED))) {
             var _ = add(first, newSecret(first));
         }
         take(new RotationStep(first.at(Stage.SWAPPED), ""));
@@ -157,7 +157,7 @@ final class RotateCommand {
     }
 
     // The previous run may have been interrupted while it waited for the proxies.
-    private void confirmEnd(Stage end) throws CommandFailure, InterruptedException {
+    private void confirmEnd(Stage end) throws CommandFailure, IOException, InterruptedException {
         Rotation last = own.state();
         if (last.stage() != end) {
             throw failure("no rotation is under way; start one with etcdctl secret rotate");

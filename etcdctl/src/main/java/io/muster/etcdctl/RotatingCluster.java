@@ -5,6 +5,7 @@ import io.muster.client.ExitCode;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.secret.Rotation;
 import io.muster.common.secret.Rotation.Stage;
+import io.muster.common.secret.RotationFile;
 import io.muster.etcdctl.v3.HolderClient;
 import io.muster.etcdctl.v3.Invocation;
 import io.muster.keyspace.membership.MemberInfo;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,32 +45,68 @@ final class RotatingCluster {
         }
     }
 
+    record Unreached(MemberInfo info, String cause) {
+        boolean isJoining() {
+            return info.clientUrls().isEmpty();
+        }
+
+        String advice() {
+            return (isJoining() ? label(info) + " has not finished joining" : cause)
+                    + "\nA rotation needs every member. Start " + label(info)
+                    + ", or check its log and secret file if it runs, and repeat this command."
+                    + " Only if it is gone for good, run etcdctl member remove " + info.hexId() + ".";
+        }
+    }
+
+    record Answers(List<Surveyed> reached, List<Unreached> failed) {}
+
     RotatingCluster(HolderClient client) {
         this.client = client;
     }
 
-    /// Reads the member list, and asks every member.
-    void survey() throws CommandFailure, InterruptedException {
+    /// Reads the member list, and asks every member once.
+    Answers askAll() throws CommandFailure {
         Roster roster = read(client.post(RotationProtocol.MEMBERS, json(new RotationQuery(0))), Roster.class);
         List<Surveyed> found = new ArrayList<>();
+        List<Unreached> failed = new ArrayList<>();
         for (MemberInfo member : roster.members()) {
             try {
                 found.add(new Surveyed(
                         member,
                         ask(member, RotationProtocol.REPORT, new RotationQuery(member.id()), RotationReport.class)));
             } catch (CommandFailure e) {
-                throw new CommandFailure(
-                        e.code(),
-                        e.lines() + "\nA rotation needs every member. Start " + label(member)
-                                + ", or run etcdctl member remove " + member.hexId() + ", and repeat this command.");
+                failed.add(new Unreached(member, e.lines()));
             }
         }
         // The first member decides between concurrent commands.
         found.sort(Comparator.comparing(each -> each.info().id(), Long::compareUnsigned));
-        members = found;
-        if (members.stream().anyMatch(each -> each.report().uptimeMillis() < PROXY_ROUND.toMillis())) {
+        return new Answers(found, failed);
+    }
+
+    /// Gets a report from every member, and waits for those that are joining.
+    void survey() throws CommandFailure, IOException, InterruptedException {
+        long deadline = System.nanoTime() + STEP_LIMIT.toNanos();
+        Set<Long> joining = new HashSet<>();
+        while (true) {
+            Answers answers = askAll();
+            if (answers.failed().stream().anyMatch(each -> !each.isJoining()) && followSwap(answers.reached())) {
+                continue;
+            }
+            for (Unreached member : answers.failed()) {
+                if (member.isJoining() || isNew(member.info())) {
+                    joining.add(member.info().id());
+                }
+                if (!joining.contains(member.info().id()) || System.nanoTime() - deadline > 0) {
+                    throw failure(member.advice());
+                }
+            }
+            if (answers.failed().isEmpty()
+                    && answers.reached().stream()
+                            .allMatch(each -> each.report().uptimeMillis() >= PROXY_ROUND.toMillis())) {
+                members = answers.reached();
+                return;
+            }
             Thread.sleep(PAUSE);
-            survey();
         }
     }
 
@@ -107,7 +145,7 @@ final class RotatingCluster {
     }
 
     /// Returns once all members, including those that join meanwhile, and all running proxies have taken a step.
-    void take(RotationStep step) throws CommandFailure, InterruptedException {
+    void take(RotationStep step) throws CommandFailure, IOException, InterruptedException {
         Rotation target = step.target();
         long deadline = System.nanoTime() + STEP_LIMIT.toNanos();
         while (true) {
@@ -147,6 +185,23 @@ final class RotatingCluster {
 
     static CommandFailure failure(String message) {
         return Invocation.failure(ExitCode.BAD_ARGUMENTS, message);
+    }
+
+    private boolean isNew(MemberInfo member) {
+        return !members.isEmpty()
+                && members.stream().noneMatch(each -> each.info().id() == member.id());
+    }
+
+    // From step 2 on, members with only the new secret can join. They reject this command until its file signs with it.
+    private boolean followSwap(List<Surveyed> reached) throws IOException {
+        var own = new RotationFile(client.secret());
+        Rotation state = own.state();
+        if (state.stage() != Stage.ADDED
+                || reached.stream().noneMatch(each -> each.state().hasReached(state.at(Stage.SWAPPED)))) {
+            return false;
+        }
+        own.advance(state.at(Stage.SWAPPED), Optional.empty());
+        return true;
     }
 
     // A member in another rotation gets the abort of that one.

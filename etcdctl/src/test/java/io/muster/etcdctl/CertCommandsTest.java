@@ -24,6 +24,7 @@ import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -149,6 +150,10 @@ class CertCommandsTest {
             ClusterSecret secret = ClusterSecret.generate(new SecureRandom());
             var added = new Rotation(
                     Rotation.Stage.ADDED, cluster.ring.toString(), new SecretRing(List.of(secret)).toString());
+            Path both = Files.writeString(root.resolve("both"), cluster.ring.reveal() + secret.reveal());
+            Map<String, String> ahead = cluster.env();
+            ahead.put("ETCDCTL_CLUSTER_SECRET_FILE", both.toString());
+            assertTrue(run(ahead, "", "cert issue old --out " + old).err().contains("a member has only"));
             var file = new RotationFile(new SecretFile(member.secretFile()));
             file.advance(added, Optional.of(secret));
 
@@ -169,6 +174,16 @@ class CertCommandsTest {
                 cluster.ok("cert renew " + app);
                 assertEquals(1, Pem.certificates(app.resolve("ca.pem")).size());
             }
+            Files.writeString(cluster.secretFile, secret.reveal());
+            cluster.ok("cert issue old --out " + old);
+
+            var foreign = new SecretRing(List.of(ClusterSecret.generate(new SecureRandom())))
+                    .issue(new CertifiedClient.User("old", 0), Instant.now(), Duration.ofDays(1));
+            try (var directory = CertDirectory.open(old)) {
+                directory.write(foreign);
+            }
+            assertFails("delete the PEM files", cluster.run("cert issue old --out " + old));
+            assertEquals(foreign.certificate(), certificate(old));
         }
     }
 

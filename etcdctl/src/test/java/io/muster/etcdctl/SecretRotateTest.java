@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.os.DurableFile;
 import io.muster.common.secret.CertifiedClient;
+import io.muster.common.secret.DerivedCa;
 import io.muster.common.secret.Rotation;
 import io.muster.common.secret.Rotation.Stage;
 import io.muster.common.secret.RotationFile;
@@ -15,6 +16,7 @@ import io.muster.common.secret.SecretFile;
 import io.muster.common.secret.SecretRing;
 import io.muster.common.secret.SecretSettings;
 import io.muster.common.secret.SecretTls;
+import io.muster.common.tls.Pem;
 import io.muster.common.tls.UnusableTls;
 import io.muster.etcdctl.SecureMembers.Place;
 import io.muster.http.client.WebClient;
@@ -82,6 +84,8 @@ class SecretRotateTest {
                     "the restart",
                     () -> cluster.run("put k v --endpoints=" + last.url()).exitCode() == 0);
 
+            Eventually.await("the new secret", () -> Files.mismatch(last.secretFile(), cluster.secretFile) < 0);
+
             var done = new AtomicBoolean();
             var writes = new FutureTask<>(() -> count(cluster, proxy, done));
             Thread.ofPlatform().start(writes);
@@ -129,9 +133,18 @@ class SecretRotateTest {
             var added = new Rotation(
                     Stage.ADDED, first.state().from(), ring.fingerprints().getFirst());
             first.advance(added, Optional.of(next));
+            assertFails(v2(other, cluster.secretFile, "cert issue app --out " + root.resolve("app")), "lacks the one");
+            CommandLine issue = v2(other, first.file().path(), "cert issue app --out " + root.resolve("app"));
+            assertEquals(0, issue.exitCode(), issue.err());
+            assertTrue(ring.cas(DerivedCa.Port.CLIENT)
+                    .getFirst()
+                    .isIssuerOf(Pem.certificates(root.resolve("app/cert.pem")).getFirst()));
             cluster.ok("secret rotate");
             assertEquals(added, second.state());
-            assertEquals(ring.reveal(), Files.readString(Path.of(cluster.secretFile + ".new")));
+            Path copy = Path.of(cluster.secretFile + ".new");
+            assertEquals(ring.reveal(), Files.readString(copy));
+            assertEquals(copy, file(copy).saveCopy(next));
+            assertFalse(Files.exists(Path.of(copy + ".new")));
 
             first.catchUp(added.at(Stage.SWAPPED));
             assertFails(cluster.run("secret rotate --abort"), "too late");
@@ -184,7 +197,7 @@ class SecretRotateTest {
     }
 
     @Test
-    void goesOnWithoutADeadProxyWhichFollowsLater() throws Exception {
+    void goesOnWithoutADeadProxyWhichFollowsLaterAndAdmitsMembersWithEitherSecret() throws Exception {
         try (var cluster = new SecureMembers(root, 1)) {
             Place proxy = cluster.startProxy();
             Eventually.await("the proxy", () -> cluster.ok("secret rotate").contains(proxy.name()));
@@ -196,6 +209,20 @@ class SecretRotateTest {
             cluster.ok("secret rotate");
             cluster.start(proxy, "--proxy=on");
             Eventually.await("the second rotation", () -> Files.mismatch(proxy.secretFile(), cluster.secretFile) < 0);
+
+            Place early = cluster.join("early", cluster.ring.reveal());
+            Eventually.await("the new secret", () -> Files.mismatch(early.secretFile(), cluster.secretFile) < 0);
+
+            // The stopped proxy holds the command at step 2 while the next machine joins.
+            String secret = Files.readString(Path.of(cluster.secretFile + ".new"));
+            cluster.stop(proxy);
+            var finish = new FutureTask<>(() -> cluster.ok("secret rotate --finish"));
+            Thread.ofPlatform().start(finish);
+            Eventually.await(
+                    "step 2", () -> Files.readString(early.secretFile()).startsWith(secret));
+            cluster.join("late", secret);
+            assertTrue(finish.get().contains("The rotation is finished"));
+            assertEquals(secret, Files.readString(cluster.secretFile));
         }
     }
 

@@ -57,15 +57,24 @@ final class SecureMembers implements AutoCloseable {
                 "--advertise-client-urls=" + place.url(),
                 "--listen-peer-urls=" + place.peerUrl(),
                 "--initial-advertise-peer-urls=" + place.peerUrl(),
-                "--initial-cluster="
-                        + members.stream()
-                                .map(each -> each.name() + "=" + each.peerUrl())
-                                .collect(Collectors.joining(",")),
                 "--cluster-secret-file=" + place.secretFile(),
                 "--local-tls-dir=" + place.tlsDir(),
                 "--bcrypt-cost=4"));
         line.addAll(List.of(flags));
+        if (line.stream().noneMatch(flag -> flag.startsWith("--join="))) {
+            line.add(members.stream()
+                    .map(each -> each.name() + "=" + each.peerUrl())
+                    .collect(Collectors.joining(",", "--initial-cluster=", "")));
+        }
         running.put(place, RunningServer.start(ServerConfig.parse(line, Map.of())));
+    }
+
+    /// Adds a member with this secret, and waits until the cluster accepts it.
+    Place join(String name, String secret) throws Exception {
+        Place place = place(name);
+        Files.writeString(place.secretFile(), secret);
+        start(place, "--join=" + members.getFirst().url());
+        return place;
     }
 
     Place startProxy() throws Exception {

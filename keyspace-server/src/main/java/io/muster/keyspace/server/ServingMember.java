@@ -51,9 +51,11 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
             VitalsSource vitals,
             Optional<MachineHeartbeat> heartbeat,
             Optional<AddressPublisher> publisher,
-            Optional<SecretUpkeep> secret) {
+            Optional<SecretUpkeep> secret,
+            Optional<RotationCatchUp> rotation) {
         void close() {
             ready.close();
+            rotation.ifPresent(RotationCatchUp::close);
             publisher.ifPresent(AddressPublisher::close);
             heartbeat.ifPresent(MachineHeartbeat::close);
             monitoring.ifPresent(MonitoringPort::close);
@@ -162,7 +164,8 @@ record ServingMember(Member member, Optional<Services> services) implements Auto
                                 config.name(),
                                 config.peerUrls().getFirst()),
                         publisher,
-                        secret)));
+                        secret,
+                        config.tls().secret().map(given -> new RotationCatchUp(config, given, member)))));
     }
 
     @Override

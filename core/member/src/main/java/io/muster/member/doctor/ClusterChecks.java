@@ -186,7 +186,7 @@ final class ClusterChecks {
             warning(
                     "secret-rotation",
                     "a rotation is unfinished, so two cluster secrets are trusted: " + files,
-                    "update the user-data and the applications, then run etcdctl secret rotate --finish; in a rotation by hand, take the next step");
+                    "update the applications and the user-data, then run etcdctl secret rotate --finish; in a rotation by hand, take the next step");
         }
     }
 

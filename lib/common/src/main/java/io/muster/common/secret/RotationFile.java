@@ -88,8 +88,12 @@ public record RotationFile(SecretFile file) {
         }
     }
 
-    /// Saves the new secret alone for the operator, until the rotation ends.
+    /// Saves the new secret alone for the operator, until the rotation ends. A file with only that secret needs no
+    // copy.
     public Path saveCopy(ClusterSecret secret) throws IOException {
+        if (file.current().secrets().equals(List.of(secret))) {
+            return file.path();
+        }
         write(".new", secret.reveal() + "\n");
         return sibling(".new");
     }
@@ -101,8 +105,10 @@ public record RotationFile(SecretFile file) {
                 return Optional.of(file.path() + " is read-only, a mount point or not a regular file");
             }
             var _ = new SecretFile(file.path()).load();
-            write(".probe", "");
-            Files.deleteIfExists(sibling(".probe"));
+            synchronized (LOCK) {
+                write(".probe", "");
+                Files.deleteIfExists(sibling(".probe"));
+            }
             return Optional.empty();
         } catch (UnusableTls e) {
             return Optional.of(e.line());

@@ -1,0 +1,113 @@
+package io.muster.keyspace.server;
+
+import io.muster.common.etcd.ClusterSecret;
+import io.muster.common.os.Reason;
+import io.muster.common.secret.Rotation;
+import io.muster.common.secret.RotationFile;
+import io.muster.common.tls.UnusableTls;
+import io.muster.http.client.WebClient;
+import io.muster.http.tls.ClientTls;
+import io.muster.keyspace.server.config.SecretConfig;
+import io.muster.keyspace.server.config.ServerConfig;
+import io.muster.keyspace.server.proxy.MemberPoller.PolledMember;
+import io.muster.member.Member;
+import io.muster.member.cluster.BootstrapHttp;
+import io.muster.member.cluster.RotationProtocol;
+import io.muster.member.cluster.RotationProtocol.RotationQuery;
+import io.muster.member.cluster.RotationProtocol.RotationReport;
+import io.muster.member.cluster.RotationProtocol.RotationStep;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Fetches the new secret for a member that starts with only the old one during a rotation. Once is enough, because
+/// `etcdctl secret rotate` sends all later steps to every listed member.
+final class RotationCatchUp implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RotationCatchUp.class);
+    private static final Duration PAUSE = Duration.ofMillis(250);
+    private static final long MAX_RETRY_SECONDS = 60;
+
+    private final Member member;
+    private final RotationFile file;
+    private final Thread thread;
+
+    RotationCatchUp(ServerConfig config, SecretConfig secret, Member member) {
+        this.member = member;
+        this.file = new RotationFile(secret.settings().file());
+        this.thread = Thread.ofPlatform().name("rotation-catch-up").daemon().start(() -> run(config, secret));
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+        try {
+            thread.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void run(ServerConfig config, SecretConfig secret) {
+        try {
+            while (!member.hasCaughtUp()) {
+                Thread.sleep(PAUSE);
+            }
+            ClientTls holder =
+                    ClientTls.of(secret.holder(), config.tls().clients().rules(), null);
+            for (long seconds = 1; !askOthers(holder); seconds = Math.min(2 * seconds, MAX_RETRY_SECONDS)) {
+                Thread.sleep(Duration.ofSeconds(seconds));
+            }
+        } catch (UnusableTls e) {
+            LOG.warn("cannot check for a rotation of the cluster secret: {}", e.line());
+        } catch (InterruptedException _) {
+            LOG.debug("stopped checking for a rotation");
+        }
+    }
+
+    // Asks all, because another member may have just joined too. Returns false if it must be repeated.
+    private boolean askOthers(ClientTls holder) throws InterruptedException {
+        List<String> urls = member.members().stream()
+                .filter(other -> other.id() != member.id())
+                .flatMap(other -> other.clientUrls().stream())
+                .filter(url -> url.startsWith("https://"))
+                .toList();
+        if (urls.isEmpty() || file.state().fingerprints().size() > 1) {
+            return true;
+        }
+        boolean answered = false;
+        try (WebClient http = BootstrapHttp.toPeers(holder)) {
+            for (String url : urls) {
+                var other = new PolledMember(http, url);
+                try {
+                    Rotation theirs = other.ask(RotationProtocol.REPORT, new RotationQuery(0), RotationReport.class)
+                            .state();
+                    if (theirs.underWay() && file.state().allows(theirs.at(Rotation.Stage.ADDED))) {
+                        return fetch(theirs.at(Rotation.Stage.ADDED), other);
+                    }
+                    answered = true;
+                } catch (IOException | RuntimeException e) {
+                    LOG.debug("cannot ask {} about a rotation: {}", url, Reason.of(e));
+                }
+            }
+        }
+        return answered;
+    }
+
+    private boolean fetch(Rotation first, PolledMember source) throws InterruptedException {
+        try {
+            file.advance(
+                    first,
+                    source.ask(RotationProtocol.PULL, first, RotationStep.class).added());
+            LOG.info("fetched the new cluster secret {} from {}", first.to(), source.endpoint());
+            return true;
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot add the new cluster secret {}: {}; if this persists, run etcdctl secret rotate again",
+                    first.to(),
+                    ClusterSecret.redact(Reason.of(e)));
+            return false;
+        }
+    }
+}
