@@ -47,7 +47,7 @@ class SelfSignedTest {
 
         assertEquals(-1, made.getBasicConstraints());
         assertArrayEquals(
-                new boolean[] {true, false, true, false, false, false, false, false, false}, made.getKeyUsage());
+                new boolean[] {true, false, false, false, false, false, false, false, false}, made.getKeyUsage());
         assertEquals(List.of("1.3.6.1.5.5.7.3.1", "1.3.6.1.5.5.7.3.2"), made.getExtendedKeyUsage());
     }
 
