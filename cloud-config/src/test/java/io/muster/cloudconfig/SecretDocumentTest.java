@@ -130,6 +130,14 @@ class SecretDocumentTest {
         }
     }
 
+    @Test
+    void clientsButNotPeersMayUseBothSchemesOnOnePort() {
+        String urls = "    cluster-secret-transition: true\n    listen-%s-urls: http://0.0.0.0:1,https://0.0.0.0:1";
+
+        assertFalse(codes(KEY + urls.formatted("client"), Deployment.UNKNOWN).contains(FindingCode.PORT_CLASH));
+        assertTrue(codes(KEY + urls.formatted("peer"), Deployment.UNKNOWN).contains(FindingCode.PORT_CLASH));
+    }
+
     private List<FindingCode> codes(String lines, Deployment deployment) {
         return with(lines).report(deployment).findings().stream()
                 .map(Finding::code)

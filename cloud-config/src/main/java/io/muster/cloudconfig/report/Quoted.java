@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 
 public final class Quoted {
     private static final int LONGEST = 60;
+    private static final int SHORTEST_SECRET_PART = 16;
 
     private static final Pattern PASSWORD =
             Pattern.compile("(?is)((?:(?:join|discovery)[-_]user|password)(?:[:=]|\\s)\\s*+)\\S.*");
@@ -44,7 +45,18 @@ public final class Quoted {
 
     /// Replaces only the words that may be part of a cluster secret.
     static String withoutSecretParts(String text) {
-        return SECRET_PART.matcher(ClusterSecret.redact(text)).replaceAll("***");
+        return hasLongWord(text)
+                ? SECRET_PART.matcher(ClusterSecret.redact(text)).replaceAll("***")
+                : text;
+    }
+
+    // The patterns are slow, and a large document can have 100,000 findings.
+    private static boolean hasLongWord(String text) {
+        int run = 0;
+        for (int i = 0; i < text.length() && run < SHORTEST_SECRET_PART; i++) {
+            run = Character.isLetterOrDigit(text.charAt(i)) ? run + 1 : 0;
+        }
+        return run == SHORTEST_SECRET_PART;
     }
 
     /// The text with escaped control characters, so that a message stays on one line.

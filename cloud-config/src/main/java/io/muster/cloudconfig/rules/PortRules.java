@@ -43,6 +43,18 @@ final class PortRules {
             return text.at(index);
         }
 
+        // Except for peers, one socket serves both schemes.
+        boolean sharesSocket(Listener other) {
+            return what.equals(other.what)
+                    && !what.equals("listen_peer_urls")
+                    && host.equals(other.host)
+                    && isSecure() != other.isSecure();
+        }
+
+        private boolean isSecure() {
+            return text.value().startsWith("https:", index);
+        }
+
         boolean meets(Listener other) {
             return host.equals(other.host)
                     || EVERYWHERE.contains(host)
@@ -100,7 +112,7 @@ final class PortRules {
         if (reported < MAX_FINDINGS) {
             same.stream()
                     .limit(MAX_COMPARED)
-                    .filter(listener::meets)
+                    .filter(other -> listener.meets(other) && !listener.sharesSocket(other))
                     .findFirst()
                     .ifPresent(other -> report(address.group("port"), listener, other));
         }
