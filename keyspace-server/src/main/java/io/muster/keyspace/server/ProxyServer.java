@@ -63,7 +63,7 @@ public final class ProxyServer implements RunningServer {
             ClusterFile file = ClusterFile.in(config.dataDir());
             Optional<List<String>> remembered = file.read();
             List<String> known = remembered.isPresent() ? remembered(config, file, remembered.get()) : founders(config);
-            return start(config, tls, sockets, file, known);
+            return start(config, tls, sockets, file, afterAdoption(config, known));
         } catch (IOException e) {
             throw new StartFailure(String.valueOf(e.getMessage()), e);
         }
@@ -80,7 +80,7 @@ public final class ProxyServer implements RunningServer {
         ClusterEndpoints endpoints = new ClusterEndpoints(
                 file,
                 known,
-                fallbacks(config, known),
+                listed(config),
                 ClusterLookup.hasToken(config) ? ClusterFile.clusterId(config.dataDir()) : 0,
                 () -> ClusterLookup.published(config, 1),
                 config.proxy(),
@@ -186,12 +186,15 @@ public final class ProxyServer implements RunningServer {
         return peerUrls;
     }
 
-    // The members may have adopted the secret while this proxy was not looking.
-    private static List<String> fallbacks(ServerConfig config, List<String> known) {
-        Stream<String> adopted = known.stream()
-                .filter(url -> config.tls().secret().isPresent() && url.startsWith("http:"))
-                .map(url -> url.replaceFirst("http:", "https:"));
-        return Stream.concat(listed(config).stream(), adopted).toList();
+    // The members may have adopted the secret since these URLs were registered or saved.
+    private static List<String> afterAdoption(ServerConfig config, List<String> urls) {
+        if (config.tls().secret().isEmpty()) {
+            return urls;
+        }
+        Stream<String> plain = config.tls().toPeers().allowsPlain() ? urls.stream() : Stream.empty();
+        return Stream.concat(plain, urls.stream().map(url -> url.replaceFirst("^http:", "https:")))
+                .distinct()
+                .toList();
     }
 
     private static List<String> listed(ServerConfig config) {

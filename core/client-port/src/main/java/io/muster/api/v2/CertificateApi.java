@@ -90,11 +90,7 @@ record CertificateApi(MemberView member, SecretSettings secret, Runnable closeRe
                 || access.user(name)
                         .filter(user -> access.allows(user, unit, true, false))
                         .isPresent();
-        return writes
-                && member.survey()
-                        .find(Key.of(FLEET + "/machines"))
-                        .filter(machines -> machines.size() > 0)
-                        .isPresent();
+        return writes && member.survey().find(Key.of(FLEET + "/machines")).isPresent();
     }
 
     private Enforced revoke(String name) throws Denial {

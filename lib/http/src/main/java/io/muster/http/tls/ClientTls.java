@@ -120,8 +120,7 @@ public final class ClientTls {
     /// Refuses a plain URL if the servers must prove that they have the cluster secret.
     public void requireAllowed(boolean secure) throws SSLException {
         if (!secure && !files.allowsPlain()) {
-            throw new SSLException(
-                    "a server with a cluster secret connects to https URLs only; change the URL, or set --cluster-secret-transition while the cluster adopts the secret");
+            throw new SSLException("a server with a cluster secret connects to https URLs only");
         }
     }
 
