@@ -104,7 +104,9 @@ class LocalCertificateUseTest {
                             "--ca-file=" + ca + " --cert-file=" + root + "/cert.pem --key-file=" + root + "/key.pem",
                             "revoked, expired or from another CA")
                     .forEach((options, cause) -> {
-                        assertFails(cause, run("2", "ls " + options));
+                        // A reset of the connection can overtake the server's alert.
+                        Eventually.await(
+                                cause, () -> run("2", "ls " + options).err().contains(cause));
                         String v3 = options.replace("--ca-file", "--cacert").replaceAll("--(cert|key)-file", "--$1");
                         Eventually.await(cause, () -> run("3", "get a --dial-timeout=500ms --command-timeout=1ms " + v3)
                                 .err()

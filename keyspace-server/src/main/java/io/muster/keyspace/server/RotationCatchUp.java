@@ -10,6 +10,7 @@ import io.muster.http.tls.ClientTls;
 import io.muster.keyspace.server.config.SecretConfig;
 import io.muster.keyspace.server.config.ServerConfig;
 import io.muster.keyspace.server.proxy.MemberPoller.PolledMember;
+import io.muster.keyspace.server.proxy.PollThread;
 import io.muster.member.Member;
 import io.muster.member.cluster.BootstrapHttp;
 import io.muster.member.cluster.RotationProtocol;
@@ -31,22 +32,17 @@ final class RotationCatchUp implements AutoCloseable {
 
     private final Member member;
     private final RotationFile file;
-    private final Thread thread;
+    private final PollThread thread;
 
     RotationCatchUp(ServerConfig config, SecretConfig secret, Member member) {
         this.member = member;
         this.file = new RotationFile(secret.settings().file());
-        this.thread = Thread.ofPlatform().name("rotation-catch-up").daemon().start(() -> run(config, secret));
+        this.thread = new PollThread("rotation-catch-up", () -> run(config, secret));
     }
 
     @Override
     public void close() {
-        thread.interrupt();
-        try {
-            thread.join();
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        thread.close();
     }
 
     private void run(ServerConfig config, SecretConfig secret) {

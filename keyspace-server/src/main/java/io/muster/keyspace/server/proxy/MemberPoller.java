@@ -47,27 +47,20 @@ public final class MemberPoller implements AutoCloseable {
 
     private final ClusterEndpoints endpoints;
     private final WebClient http;
-    private final List<Thread> threads;
+    private final List<PollThread> threads;
 
     /// Starts to poll. Each task has a thread, so that one that needs a quorum does not delay the others.
     public MemberPoller(ClusterEndpoints endpoints, ClientTls holder, List<Task> tasks) {
         this.endpoints = endpoints;
         this.http = BootstrapHttp.toPeers(holder);
         this.threads = tasks.stream()
-                .map(task -> Thread.ofPlatform().name("proxy-poll").daemon().start(() -> repeat(task)))
+                .map(task -> new PollThread("proxy-poll", () -> repeat(task)))
                 .toList();
     }
 
     @Override
     public void close() {
-        threads.forEach(Thread::interrupt);
-        try {
-            for (Thread thread : threads) {
-                thread.join();
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        threads.forEach(PollThread::close);
         http.close();
     }
 
