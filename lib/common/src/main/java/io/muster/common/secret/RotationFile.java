@@ -89,7 +89,7 @@ public record RotationFile(SecretFile file) {
     }
 
     /// Saves the new secret alone for the operator, until the rotation ends. A file with only that secret needs no
-    // copy.
+    /// copy.
     public Path saveCopy(ClusterSecret secret) throws IOException {
         if (file.current().secrets().equals(List.of(secret))) {
             return file.path();
