@@ -93,8 +93,8 @@ module Muster
                     .find { |path| parents.any? { |parent| File.identical?(parent, path) } }
       return unless share
 
-      warn "Warning: the shared folder #{share} exposes #{secret_file} to every user of the machines; " \
-           "change 'shared_folders' or 'share_home'"
+      $stderr.puts "Warning: the shared folder #{share} exposes #{secret_file} to every user of the machines; " \
+                   "change 'shared_folders' or 'share_home'"
     end
 
     def create_secret
