@@ -5,10 +5,10 @@ import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.client.MachineServer;
+import io.muster.client.SecretFileFlag;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
 import io.muster.common.flags.Flag;
-import io.muster.etcdctl.v3.SecretOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +84,7 @@ record GlobalOptions(
             CERT_FILE,
             KEY_FILE,
             CA_FILE,
-            SecretOption.FLAG,
+            SecretFileFlag.FLAG,
             USERNAME,
             TIMEOUT,
             TOTAL_TIMEOUT,
@@ -97,7 +97,7 @@ record GlobalOptions(
             .toList();
 
     /// The options and variables that mean the same in v3.
-    static final List<Flag> ALSO_IN_V3 = List.of(DEBUG, DISCOVERY_SRV, ENDPOINTS, SecretOption.FLAG);
+    static final List<Flag> ALSO_IN_V3 = List.of(DEBUG, DISCOVERY_SRV, ENDPOINTS, SecretFileFlag.FLAG);
 
     private static final List<Flag> WITH_V2_VARIABLE = List.of(ENDPOINT, PEERS, CERT_FILE, KEY_FILE, CA_FILE, USERNAME);
 
@@ -118,7 +118,7 @@ record GlobalOptions(
                     optionOrVariable(line, KEY_FILE, env),
                     optionOrVariable(line, CA_FILE, env),
                     true,
-                    SecretOption.read(line, optionOrVariable(line, SecretOption.FLAG, env)));
+                    SecretFileFlag.read(line, optionOrVariable(line, SecretFileFlag.FLAG, env)));
             String given = urls(line, env);
             MachineServer local = MachineServer.of(env);
             String urls = given.isEmpty() ? local.defaultUrls(USUAL_URLS, tls) : given;

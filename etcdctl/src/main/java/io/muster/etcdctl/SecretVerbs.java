@@ -2,10 +2,10 @@ package io.muster.etcdctl;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.ExitCode;
+import io.muster.client.SecretFileFlag;
 import io.muster.common.etcd.ClusterSecret;
 import io.muster.common.flags.Arguments;
 import io.muster.etcdctl.v3.Invocation;
-import io.muster.etcdctl.v3.SecretOption;
 import io.muster.etcdctl.v3.V3Command;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -34,8 +34,8 @@ final class SecretVerbs {
         try {
             Arguments globals = Arguments.leading(GlobalOptions.FLAGS, v2Options);
             List<String> line = new ArrayList<>(words);
-            if (globals.isGiven(SecretOption.FLAG)) {
-                line.addFirst("--cluster-secret-file=" + globals.text(SecretOption.FLAG));
+            if (globals.isGiven(SecretFileFlag.FLAG)) {
+                line.addFirst("--cluster-secret-file=" + globals.text(SecretFileFlag.FLAG));
             }
             return V3Verbs.program(terminal, new V3Host(GlobalOptions.asV3Variables(globals, env), terminal, false))
                     .run(line);

@@ -2,65 +2,29 @@ package io.muster.etcdctl.v3;
 
 import io.muster.client.CommandFailure;
 import io.muster.client.MachineServer;
-import io.muster.common.flags.Arguments;
-import io.muster.common.flags.Flag;
+import io.muster.client.SecretFileFlag;
 import io.muster.common.secret.SecretFile;
-import io.muster.common.tls.UnusableTls;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// The option `--cluster-secret-file`, which is the same with both APIs.
+/// The cluster secret of a v3 command.
 public final class SecretOption {
-    public static final Flag FLAG =
-            Flag.text("cluster-secret-file", "file with the cluster secret; connects as root, instead of TLS files");
-
     /// Where a packaged machine keeps its secret.
     public static final String MACHINE_FILE = MachineServer.SECRET_DIRECTORY + "/cluster-secret";
-
-    // A line may be read for both APIs, but a pipe has its content only once.
-    private static final Map<Path, SecretFile> PIPES = new ConcurrentHashMap<>();
 
     private SecretOption() {}
 
     /// Whether a secret is given, or the machine has one.
     public static boolean applies(Invocation run) {
-        return run.line().isGiven(FLAG)
+        return run.line().isGiven(SecretFileFlag.FLAG)
                 || MachineServer.of(run.host().variable(MachineServer.VARIABLE)).isSecured();
     }
 
-    /// Like [#read], for a v3 command that needs no other connection option.
+    /// Like [SecretFileFlag#read], for a v3 command that needs no other connection option.
     public static @Nullable SecretFile of(Invocation run) throws CommandFailure {
         try {
-            return read(run.line(), run.line().text(FLAG));
+            return SecretFileFlag.read(run.line(), run.line().text(SecretFileFlag.FLAG));
         } catch (IllegalArgumentException e) {
             throw Invocation.usage(String.valueOf(e.getMessage()));
-        }
-    }
-
-    /// The loaded file; null if none is named.
-    ///
-    /// @param name the value of the option, or else of its variable
-    /// @throws IllegalArgumentException if it is unusable
-    public static @Nullable SecretFile read(Arguments line, String name) {
-        // An unset shell variable must not turn TLS off.
-        if (line.isGiven(FLAG) && line.text(FLAG).isEmpty()) {
-            throw new IllegalArgumentException("--cluster-secret-file is empty; name a file, or omit the option");
-        }
-        if (name.isEmpty()) {
-            return null;
-        }
-        Path path = Path.of(name);
-        SecretFile file = Files.exists(path) && !Files.isRegularFile(path)
-                ? PIPES.computeIfAbsent(path, SecretFile::new)
-                : new SecretFile(path);
-        try {
-            var _ = file.load();
-            return file;
-        } catch (UnusableTls e) {
-            throw new IllegalArgumentException(e.line(), e);
         }
     }
 }

@@ -6,6 +6,7 @@ import io.muster.client.Credentials;
 import io.muster.client.Endpoint;
 import io.muster.client.ExitCode;
 import io.muster.client.MachineServer;
+import io.muster.client.SecretFileFlag;
 import io.muster.client.TlsContexts;
 import io.muster.client.TlsOptions;
 import io.muster.common.flags.Arguments;
@@ -74,7 +75,7 @@ public final class V3Options {
             CERT,
             KEY,
             CA_CERT,
-            SecretOption.FLAG,
+            SecretFileFlag.FLAG,
             INSECURE,
             SKIP_VERIFY,
             DIAL_TIMEOUT,
@@ -123,7 +124,7 @@ public final class V3Options {
                             line.text(KEY),
                             line.text(CA_CERT),
                             !line.isSet(SKIP_VERIFY),
-                            SecretOption.read(line, line.text(SecretOption.FLAG)))
+                            SecretFileFlag.read(line, line.text(SecretFileFlag.FLAG)))
                     .orLocal(
                             local,
                             line.isGiven(ENDPOINTS) || !line.text(DISCOVERY_SRV).isEmpty());
@@ -206,7 +207,7 @@ public final class V3Options {
 
     /// The options of a command that needs the cluster secret. Without the option, the machine's secret is used.
     static V3Options withSecret(Arguments line, Host host) throws CommandFailure {
-        if (line.isGiven(SecretOption.FLAG)) {
+        if (line.isGiven(SecretFileFlag.FLAG)) {
             return new V3Options(line, host);
         }
         if (!Files.isReadable(Path.of(SecretOption.MACHINE_FILE))) {
@@ -226,7 +227,7 @@ public final class V3Options {
 
     /// The options of a command without flags of its own that presents these files, whatever the variables name.
     public static V3Options presenting(TlsFiles files, Invocation run) throws CommandFailure {
-        List<Flag> replaced = List.of(CERT, KEY, CA_CERT, SecretOption.FLAG, SKIP_VERIFY, USER, PASSWORD, JWT);
+        List<Flag> replaced = List.of(CERT, KEY, CA_CERT, SecretFileFlag.FLAG, SKIP_VERIFY, USER, PASSWORD, JWT);
         List<String> words = new ArrayList<>(List.of(
                 "--cert=" + files.certificate(),
                 "--key=" + files.key(),
