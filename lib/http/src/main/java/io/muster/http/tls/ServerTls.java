@@ -66,7 +66,7 @@ public final class ServerTls {
                 rules.protocols().restrict(engine);
             }
         };
-        factory.setSslContext(files.context(rules::check));
+        factory.setSslContext(files.context(this::checkInHandshake));
         factory.setNeedClientAuth(clients.required());
         this.validity = files.validity();
     }
@@ -135,6 +135,16 @@ public final class ServerTls {
         } catch (CertificateException e) {
             LOG.info("closing the connection from {}: {}", socket.getRemoteSocketAddress(), e.getMessage());
             socket.close();
+        }
+    }
+
+    // Only a rejection during the handshake sends an alert, which tells the client that its certificate is the cause.
+    private void checkInHandshake(List<X509Certificate> chain) throws CertificateException {
+        rules.check(chain);
+        try {
+            revocation.check(chain);
+        } catch (RevocationsUnknown _) {
+            // The certificate may be valid, so admit closes the connection without blaming it.
         }
     }
 
@@ -250,7 +260,7 @@ public final class ServerTls {
         }
         stamp = now;
         try {
-            SSLContext context = files.context(rules::check);
+            SSLContext context = files.context(this::checkInHandshake);
             factory.reload(f -> f.setSslContext(context));
             validity = files.validity();
             LOG.info("reloaded the TLS files certificate={}", files.origin());
