@@ -40,7 +40,7 @@ public enum Exposure {
     public static final String PROXY_HEADER = "x-muster-exposures";
 
     private static final String FLEET = ", and so run a fleet unit as root on every machine that runs fleet";
-    private static final String SECRET = "set a cluster secret (docs/operate/secret.md)";
+    private static final String SECRET = "use a cluster secret with only https URLs (docs/operate/secret.md)";
 
     private final String check;
     private final String problem;
