@@ -11,7 +11,6 @@ import io.muster.keyspace.server.config.ServerConfig;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -30,7 +29,6 @@ final class SecretUpkeep implements AutoCloseable {
     private final SecretFile file;
     private final ServerTlsSetup tls;
     private final Supplier<Map<String, Long>> generations;
-    private final BooleanSupplier caughtUp;
     private final Optional<LocalCertificate> local;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("cluster-secret").daemon().factory());
@@ -40,15 +38,10 @@ final class SecretUpkeep implements AutoCloseable {
     private Map<String, Long> appliedGenerations = Map.of();
 
     private SecretUpkeep(
-            ServerConfig config,
-            SecretConfig secret,
-            ServerTlsSetup tls,
-            Supplier<Map<String, Long>> generations,
-            BooleanSupplier caughtUp) {
+            ServerConfig config, SecretConfig secret, ServerTlsSetup tls, Supplier<Map<String, Long>> generations) {
         this.file = secret.settings().file();
         this.tls = tls;
         this.generations = generations;
-        this.caughtUp = caughtUp;
         this.local = LocalCertificate.of(config, secret);
         this.appliedRing = file.current();
     }
@@ -63,8 +56,13 @@ final class SecretUpkeep implements AutoCloseable {
             Supplier<Map<String, Long>> generations,
             BooleanSupplier caughtUp) {
         return config.tls().secret().map(secret -> {
-            var upkeep = new SecretUpkeep(config, secret, tls, generations, caughtUp);
-            tls.clientPorts().forEach(port -> port.checkRevocation(upkeep::refuseRevoked));
+            var upkeep = new SecretUpkeep(config, secret, tls, generations);
+            for (ServerTls port : tls.clientPorts()) {
+                // Health and metrics matter most without a quorum, so the known revocations suffice there.
+                boolean hasKeys = port.equals(tls.clients());
+                port.checkRevocation(
+                        chain -> upkeep.refuseRevoked(chain.getFirst(), !hasKeys || caughtUp.getAsBoolean()));
+            }
             upkeep.apply();
             var _ = upkeep.timer.scheduleWithFixedDelay(
                     upkeep::applyOrLog, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -103,19 +101,17 @@ final class SecretUpkeep implements AutoCloseable {
         }
     }
 
-    private void refuseRevoked(List<X509Certificate> chain) throws CertificateException {
-        X509Certificate shown = chain.getFirst();
+    private void refuseRevoked(X509Certificate shown, boolean knowsEnough) throws CertificateException {
         if (!(CertifiedClient.of(shown).orElse(null) instanceof CertifiedClient.User(String name, long generation))) {
             return;
-        }
-        // The local certificate is newer than any revocation from before this start, so it works without a quorum.
-        if (!caughtUp.getAsBoolean()
-                && local.filter(files -> files.isCurrent(shown)).isEmpty()) {
-            throw new RevocationsUnknown(name);
         }
         if (generation < generations.get().getOrDefault(name, 0L)) {
             throw new CertificateException(
                     "the certificate of " + name + " is revoked; get a new one with etcdctl cert issue");
+        }
+        // The local certificate is newer than any revocation from before this start, so it works without a quorum.
+        if (!knowsEnough && local.filter(files -> files.isCurrent(shown)).isEmpty()) {
+            throw new RevocationsUnknown(name);
         }
     }
 }

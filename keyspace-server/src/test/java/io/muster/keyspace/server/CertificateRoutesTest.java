@@ -3,6 +3,7 @@ package io.muster.keyspace.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.secret.CertifiedClient;
@@ -17,6 +18,7 @@ import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
 import io.muster.member.cluster.CertificateProtocol.RenewalOrder;
 import io.muster.member.cluster.JoinProtocol;
 import io.muster.testing.Eventually;
+import io.muster.testing.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -77,6 +79,11 @@ class CertificateRoutesTest {
             assertTrue(rest(other).contains("news"));
         }
         assertEquals(NO_ANSWER, read(copy, member));
+        // A reset of the connection can overtake the alert.
+        Eventually.await("an alert", () -> assertThrows(
+                        IOException.class, () -> watch(user("root")).close())
+                .toString()
+                .contains("fatal alert"));
         assertEquals(200, read(secure.localTls(member).files().context(), member));
     }
 
@@ -92,7 +99,13 @@ class CertificateRoutesTest {
         servers.get(0).close();
         servers.get(1).close();
 
-        secure.start(late);
+        String metrics = "https://127.0.0.1:" + Ports.free();
+        secure.start(late, "--listen-metrics-urls=" + metrics);
+        assertEquals(
+                200,
+                status(
+                        user("monitor"),
+                        HttpRequest.newBuilder(URI.create(metrics + "/metrics")).build()));
         assertEquals(NO_ANSWER, read(revoked, late));
         assertEquals(200, read(secure.localTls(late).files().context(), late));
 
