@@ -17,6 +17,7 @@ import io.muster.member.cluster.CertificateProtocol.CertificateName;
 import io.muster.member.cluster.CertificateProtocol.GenerationsQuery;
 import io.muster.member.cluster.CertificateProtocol.RenewalOrder;
 import io.muster.member.cluster.JoinProtocol;
+import io.muster.member.cluster.RotationProtocol;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import java.io.IOException;
@@ -139,13 +140,6 @@ class CertificateRoutesTest {
         for (Place place : List.of(member, proxy)) {
             assertEquals(403, secure.servers.send(renewal(place, key)).statusCode());
         }
-        for (String path : List.of(
-                CertificateProtocol.GENERATIONS,
-                CertificateProtocol.TERMS,
-                CertificateProtocol.REVOKE,
-                CertificateProtocol.ENFORCE)) {
-            assertEquals(403, status(user("root"), post(member, path, new CertificateName("app"))));
-        }
 
         // As from a proxy whose client has kept a connection open.
         TlsIdentity expired = secure.ring.issue(
@@ -161,6 +155,32 @@ class CertificateRoutesTest {
                 .send(post(member, CertificateProtocol.GENERATIONS, new GenerationsQuery()))
                 .body()
                 .contains("\"app\":"));
+    }
+
+    @Test
+    void routesForHoldersRefuseOtherClientsAndMalformedBodies() throws Exception {
+        secure.startCluster(member);
+        SSLContext administrator = user("root");
+        for (String path : List.of(
+                CertificateProtocol.GENERATIONS,
+                CertificateProtocol.TERMS,
+                CertificateProtocol.REVOKE,
+                CertificateProtocol.ENFORCE,
+                RotationProtocol.MEMBERS,
+                RotationProtocol.REPORT,
+                RotationProtocol.PUSH,
+                RotationProtocol.PULL,
+                RotationProtocol.POLL)) {
+            assertEquals(403, status(administrator, post(member, path, new CertificateName("app"))), path);
+            for (String body : List.of("", "null", "{", "[".repeat(50_000))) {
+                assertEquals(
+                        400,
+                        secure.servers
+                                .send("POST", member, path, "application/json", body)
+                                .statusCode(),
+                        path);
+            }
+        }
     }
 
     private void revoke(String name) throws Exception {
