@@ -89,6 +89,21 @@ class CertificateRoutesTest {
     }
 
     @Test
+    void revocationEndsOnlyThatClientsWatchThroughAProxy() throws Exception {
+        secure.startCluster(member);
+        Place proxy = secure.place("proxy");
+        secure.startProxy(proxy, member);
+        secure.awaitWrite(proxy);
+        try (SSLSocket other = watch(user("other"), proxy);
+                SSLSocket revoked = watch(user("app"), proxy)) {
+            revoke("app");
+            secure.servers.put(member, "/watched", "news");
+            assertFalse(rest(revoked).contains("news"));
+            assertTrue(rest(other).contains("news"));
+        }
+    }
+
+    @Test
     void memberThatMissedARevocationServesOnlyItsOwnMachineUntilItHasCaughtUp() throws Exception {
         Place late = secure.place("late");
         List<KeyspaceServer> servers = secure.startCluster(member, secure.place("second"), late);
@@ -193,7 +208,11 @@ class CertificateRoutesTest {
     }
 
     private SSLSocket watch(SSLContext tls) throws IOException {
-        var socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", member.client());
+        return watch(tls, member);
+    }
+
+    private static SSLSocket watch(SSLContext tls, Place place) throws IOException {
+        var socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", place.client());
         socket.setSoTimeout(60_000);
         socket.getOutputStream()
                 .write("GET /v2/keys/watched?wait=true HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n"

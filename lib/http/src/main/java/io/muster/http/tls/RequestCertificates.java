@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestCertificates {
     private static final String HEADER = "Client-Cert";
     private static final String VERIFIED = Verified.class.getName();
+    private static final String FORWARDED = VERIFIED + ".forwarded";
     private static final List<HttpHeader> PROXIED =
             List.of(HttpHeader.VIA, HttpHeader.FORWARDED, HttpHeader.X_FORWARDED_FOR);
 
@@ -86,9 +87,16 @@ public final class RequestCertificates {
                 : null;
         if (verified != null && header != null) {
             X509Certificate forwarded = Pem.certificate(Base64.getMimeDecoder().decode(header));
+            // Before the check, so that a concurrent revocation finds it.
+            endPoint(request).getSslSessionData().sslSession().putValue(FORWARDED, forwarded);
             verified.current().check(List.of(forwarded));
             request.setAttribute(HEADER, forwarded);
         }
+    }
+
+    /// The client that a proxy last named on this connection, which carries one request at a time.
+    static Optional<X509Certificate> lastForwarded(SSLSession session) {
+        return Optional.ofNullable((X509Certificate) session.getValue(FORWARDED));
     }
 
     private static EndPoint endPoint(Request request) {

@@ -130,6 +130,10 @@ public final class ServerTls {
     private void closeIfRejected(EndPoint socket, SSLSession session) {
         try {
             requireCurrent((X509Certificate) session.getPeerCertificates()[0]);
+            Optional<X509Certificate> forwarded = RequestCertificates.lastForwarded(session);
+            if (forwarded.isPresent()) {
+                revocation.check(List.of(forwarded.get()));
+            }
         } catch (SSLPeerUnverifiedException _) {
             // The end of its handshake makes the same check.
         } catch (CertificateException e) {
