@@ -185,7 +185,13 @@ public final class Joiner implements AutoCloseable {
                     lasting.get().conflict ? CONFLICT : StartFailure.REFUSED);
         }
         if (plans.isEmpty()) {
-            return waitBecause(failures.stream().map(Exception::getMessage).collect(Collectors.joining(". ")));
+            String reasons = failures.stream().map(Exception::getMessage).collect(Collectors.joining(". "));
+            boolean rejected = config.tls().secret().isPresent() && reasons.contains("alert: certificate_unknown");
+            return waitBecause(
+                    rejected
+                            ? reasons
+                                    + ". The cluster does not accept the first secret in --cluster-secret-file; copy a member's file, and compare the clocks"
+                            : reasons);
         }
         Map.Entry<String, JoinPlan> first = plans.entrySet().iterator().next();
         if (!plans.values().stream().allMatch(first.getValue()::hasHistoryOf)) {
