@@ -223,6 +223,15 @@ final class RotateCommand {
     }
 
     private void list(Rotation target) {
+        List<String> leftBehind = cluster.members().stream()
+                .flatMap(member -> member.report().leftBehind().stream())
+                .distinct()
+                .toList();
+        if (!leftBehind.isEmpty() && target.stage() != Stage.ABORTED) {
+            host.printError(
+                    "Warning: a forced start has left the members at " + String.join(", ", leftBehind)
+                            + " behind. After --finish they cannot be fenced, and would accept writes; delete their data before they run again");
+        }
         cluster.members().forEach(member -> say("  " + label(member.info()) + ": " + member.state()));
         cluster.proxies()
                 .forEach(

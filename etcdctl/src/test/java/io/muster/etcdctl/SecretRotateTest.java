@@ -3,6 +3,7 @@ package io.muster.etcdctl;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.muster.common.etcd.ClusterSecret;
@@ -19,6 +20,7 @@ import io.muster.common.secret.SecretTls;
 import io.muster.common.tls.Pem;
 import io.muster.common.tls.UnusableTls;
 import io.muster.etcdctl.SecureMembers.Place;
+import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.client.WebRequest;
 import io.muster.http.tls.ClientTls;
@@ -159,6 +161,25 @@ class SecretRotateTest {
             cluster.ok("secret rotate --finish");
             assertEquals(ring.reveal(), Files.readString(cluster.secretFile));
             assertTrue(cluster.ok("secret rotate --finish").contains("already finished"));
+        }
+    }
+
+    @Test
+    void forcedStartNeedsTheRightSecretAndARotationNamesTheMembersLeftBehind() throws Exception {
+        try (var cluster = new SecureMembers(root, 2)) {
+            Place survivor = cluster.members.getFirst();
+            Place lost = cluster.members.getLast();
+            cluster.stop(survivor);
+            Files.writeString(survivor.secretFile(), cluster.ok("secret new"));
+            var refusal = assertThrows(StartFailure.class, () -> cluster.start(survivor, "--force-new-cluster"));
+            assertTrue(refusal.toString().contains("different cluster secret"), refusal::toString);
+
+            cluster.stop(lost);
+            Files.writeString(survivor.secretFile(), cluster.ring.reveal());
+            cluster.start(survivor, "--force-new-cluster");
+            cluster.ok("put a 1");
+            CommandLine begun = cluster.run("secret rotate");
+            assertTrue(begun.exitCode() == 0 && begun.err().contains(lost.peerUrl() + " behind"), begun::toString);
         }
     }
 

@@ -255,6 +255,11 @@ public final class Member implements MemberView, AutoCloseable {
     }
 
     @Override
+    public List<MemberInfo> leftBehind() {
+        return parts.precedence.get().former();
+    }
+
+    @Override
     public Divergence divergence() {
         return parts.checks.divergence().withFence(parts.precedence.fence());
     }

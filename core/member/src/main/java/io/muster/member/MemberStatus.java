@@ -37,6 +37,9 @@ public interface MemberStatus {
     /// Whether a member with this ID has been removed. Its ID is never used again.
     boolean wasRemoved(long id);
 
+    /// The members that forced starts have left behind.
+    List<MemberInfo> leftBehind();
+
     /// The IDs of the voters, as far as this member knows.
     Set<Long> voters();
 

@@ -1,5 +1,6 @@
 package io.muster.keyspace.server;
 
+import io.muster.common.tls.DerivedCaName;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -38,7 +40,7 @@ final class NewHistoryCheck {
     /// @throws StartFailure when the cluster runs without this member, or has a quorum with it
     static void ofForcedStart(MemberIdentity identity, boolean repeated, ClientTls tls)
             throws StartFailure, InterruptedException {
-        refuseForcedStart(identity, running(identity, tls, LOG::info));
+        refuseForcedStart(identity, tls, LOG::info);
         if (repeated && identity.members().size() > 1) {
             LOG.warn(
                     "--force-new-cluster was also set at the previous start, and members were added since; waiting {} s"
@@ -48,13 +50,22 @@ final class NewHistoryCheck {
             long deadline = System.nanoTime() + BOOT_TIME.toNanos();
             while (System.nanoTime() < deadline) {
                 Thread.sleep(POLL_INTERVAL);
-                refuseForcedStart(identity, running(identity, tls, LOG::debug));
+                refuseForcedStart(identity, tls, LOG::debug);
             }
         }
     }
 
-    private static void refuseForcedStart(MemberIdentity identity, List<Peer> running) throws StartFailure {
+    private static void refuseForcedStart(MemberIdentity identity, ClientTls tls, Consumer<String> log)
+            throws StartFailure, InterruptedException {
+        List<String> failures = new CopyOnWriteArrayList<>();
+        List<Peer> running = running(identity, tls, log.andThen(failures::add));
         String refused = "--force-new-cluster refused: cluster " + Long.toHexString(identity.clusterId());
+        for (String failure : failures) {
+            if (failure.contains(DerivedCaName.OTHER_SECRET)) {
+                throw new StartFailure(refused + " may still run: " + failure
+                        + ". If that server is no member, stop it, or use etcdctl recover --assume-lost");
+            }
+        }
         List<Peer> without = running.stream()
                 .filter(peer -> peer.cluster().member(identity.memberId()).isEmpty())
                 .toList();

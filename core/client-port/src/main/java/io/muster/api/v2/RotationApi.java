@@ -69,7 +69,13 @@ final class RotationApi {
 
     private RotationReport report(RotationQuery query) throws Denial {
         requireSelf(query);
-        return new RotationReport(file.state(), file.obstacle().orElse(""), millisSince(started), proxies());
+        List<String> leftBehind = member.leftBehind().stream()
+                .flatMap(former -> former.peerUrls().stream())
+                .filter(url -> member.members().stream()
+                        .noneMatch(current -> current.peerUrls().contains(url)))
+                .toList();
+        return new RotationReport(
+                file.state(), file.obstacle().orElse(""), millisSince(started), proxies(), leftBehind);
     }
 
     private void requireSelf(RotationQuery query) throws Denial {

@@ -31,7 +31,9 @@ public final class RotationProtocol {
     ///
     /// @param obstacle why the member cannot write its secret file; empty if it can
     /// @param uptimeMillis for how long it has been noting proxies
-    public record RotationReport(Rotation state, String obstacle, long uptimeMillis, List<SeenProxy> proxies) {}
+    /// @param leftBehind the peer URLs that forced starts have left behind, unless a member uses them again
+    public record RotationReport(
+            Rotation state, String obstacle, long uptimeMillis, List<SeenProxy> proxies, List<String> leftBehind) {}
 
     /// What a proxy says about its file.
     ///
