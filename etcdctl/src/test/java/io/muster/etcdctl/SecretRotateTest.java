@@ -191,7 +191,8 @@ class SecretRotateTest {
             String old = cluster.ring.reveal();
             String next = cluster.ok("secret new");
             Files.delete(other);
-            assertFails(cluster.run("secret rotate"), "member m1 cannot write its secret file");
+            assertFails(
+                    cluster.run("secret rotate"), "member m1 cannot write its secret file: " + other + " is missing");
             Files.writeString(other, old + next);
             assertFails(cluster.run("secret rotate"), "second line that secret rotate did not install");
             assertEquals(old, Files.readString(member.secretFile()));

@@ -101,6 +101,9 @@ public record RotationFile(SecretFile file) {
     /// Why this process could not take a step; empty if it can.
     public Optional<String> obstacle() {
         try {
+            if (Files.notExists(file.path())) {
+                return Optional.of(file.path() + " is missing; copy it from another member");
+            }
             if (!Files.isRegularFile(file.path()) || !Files.isWritable(file.path()) || isMountPoint()) {
                 return Optional.of(file.path() + " is read-only, a mount point or not a regular file");
             }
