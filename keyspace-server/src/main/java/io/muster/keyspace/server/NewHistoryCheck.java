@@ -1,6 +1,5 @@
 package io.muster.keyspace.server;
 
-import io.muster.common.tls.DerivedCaName;
 import io.muster.host.process.StartFailure;
 import io.muster.http.client.WebClient;
 import io.muster.http.tls.ClientTls;
@@ -61,7 +60,8 @@ final class NewHistoryCheck {
         List<Peer> running = running(identity, tls, log.andThen(failures::add));
         String refused = "--force-new-cluster refused: cluster " + Long.toHexString(identity.clusterId());
         for (String failure : failures) {
-            if (failure.contains(DerivedCaName.OTHER_SECRET)) {
+            // With other certificates, the flag works as in etcd.
+            if (failure.contains("cluster secret") || (!tls.secrets().isEmpty() && failure.contains("TLS: "))) {
                 throw new StartFailure(refused + " may still run: " + failure
                         + ". If that server is no member, stop it, or use etcdctl recover --assume-lost");
             }

@@ -14,9 +14,6 @@ import javax.security.auth.x500.X500Principal;
 /// @param role `peer` or `client`
 /// @param fingerprint the first 8 bytes of the SHA-256 of the CA's public key, in hexadecimal
 public record DerivedCaName(String role, String fingerprint) {
-    /// How the failure of a handshake names a mismatch of the secrets.
-    public static final String OTHER_SECRET = "the other side has a different cluster secret";
-
     private static final Pattern FORM = Pattern.compile("CN=Muster (peer|client) CA ([0-9a-f]{16})");
 
     /// Empty for any other CA.
@@ -40,7 +37,7 @@ public record DerivedCaName(String role, String fingerprint) {
         if (trusted.stream().noneMatch(ca -> ca.role.equals(role))) {
             return "the other side has a certificate for the " + role + " port; check the URL's port";
         }
-        return OTHER_SECRET + " (" + role + " CA " + fingerprint + ", expected "
+        return "the other side has a different cluster secret (" + role + " CA " + fingerprint + ", expected "
                 + trusted.stream().map(DerivedCaName::fingerprint).sorted().collect(Collectors.joining(" or "))
                 + "); use the same secret on both sides";
     }
