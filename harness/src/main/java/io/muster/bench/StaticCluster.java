@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.muster.testing.Eventually;
 import io.muster.testing.Ports;
 import io.muster.testing.ServerProcess;
+import io.muster.testing.TcpRelay;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,13 +28,21 @@ public final class StaticCluster implements AutoCloseable {
     private final int size;
     private final int firstPort;
     private final List<ServerProcess> members = new ArrayList<>();
+    private final List<TcpRelay> relays = new ArrayList<>();
 
-    private StaticCluster(List<String> program, Path directory, @Nullable Path secrets, int size) {
+    private StaticCluster(List<String> program, Path directory, @Nullable Path secrets, int size, Duration roundTrip) {
         this.program = program;
         this.directory = directory;
         this.secrets = secrets;
         this.size = size;
         this.firstPort = Ports.free(3 * size);
+        for (int i = 0; i < size && roundTrip.isPositive(); i++) {
+            try {
+                relays.add(new TcpRelay(0, URI.create(peerUrl(i)).getPort()).delay(roundTrip.dividedBy(2)));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
         for (int i = 0; i < size; i++) {
             members.add(launch(i, Map.of()));
         }
@@ -43,14 +53,19 @@ public final class StaticCluster implements AutoCloseable {
     /// @param program the executable and its own flags
     /// @param directory the directory for data and logs
     public static StaticCluster start(List<String> program, Path directory, int size) {
-        return awaited(new StaticCluster(program, directory, null, size));
+        return startDistant(program, directory, size, Duration.ZERO);
+    }
+
+    /// Starts a cluster with this round-trip time between its members.
+    public static StaticCluster startDistant(List<String> program, Path directory, int size, Duration roundTrip) {
+        return awaited(new StaticCluster(program, directory, null, size, roundTrip));
     }
 
     /// Starts a cluster with TLS between members, and with a TLS port for clients beside the plain one.
     ///
     /// @param secrets a directory with a self-signed `cert.pem` for 127.0.0.1, and its `key.pem`
     public static StaticCluster startSecured(List<String> program, Path directory, Path secrets, int size) {
-        return awaited(new StaticCluster(program, directory, secrets, size));
+        return awaited(new StaticCluster(program, directory, secrets, size, Duration.ZERO));
     }
 
     private static StaticCluster awaited(StaticCluster cluster) {
@@ -66,7 +81,7 @@ public final class StaticCluster implements AutoCloseable {
     private ServerProcess launch(int member, Map<String, String> variables) {
         String name = "member" + member;
         String peers = IntStream.range(0, size)
-                .mapToObj(i -> "member" + i + "=" + peerUrl(i))
+                .mapToObj(i -> "member" + i + "=" + advertisedPeerUrl(i))
                 .collect(Collectors.joining(","));
         List<String> command = new ArrayList<>(program);
         command.addAll(List.of(
@@ -76,7 +91,7 @@ public final class StaticCluster implements AutoCloseable {
                         secrets == null ? clientUrl(member) : clientUrl(member) + "," + securedUrl(member),
                 "--advertise-client-urls", clientUrl(member),
                 "--listen-peer-urls", peerUrl(member),
-                "--initial-advertise-peer-urls", peerUrl(member),
+                "--initial-advertise-peer-urls", advertisedPeerUrl(member),
                 "--initial-cluster", peers));
         if (secrets != null) {
             String certificate = secrets.resolve("cert.pem").toString();
@@ -100,6 +115,10 @@ public final class StaticCluster implements AutoCloseable {
 
     private String peerUrl(int member) {
         return (secrets == null ? "http" : "https") + "://127.0.0.1:" + (firstPort + 2 * member + 1);
+    }
+
+    private String advertisedPeerUrl(int member) {
+        return relays.isEmpty() ? peerUrl(member) : relays.get(member).url();
     }
 
     public int size() {
@@ -131,6 +150,15 @@ public final class StaticCluster implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         return sum;
+    }
+
+    /// The resident memory of the largest member, in MiB.
+    public double largestResidentMegabytes() throws IOException {
+        long largest = 0;
+        for (ServerProcess member : members) {
+            largest = Math.max(largest, ProcessStats.residentBytes(member.pid()));
+        }
+        return largest / (double) (1 << 20);
     }
 
     /// Waits until every member is healthy.
@@ -186,5 +214,12 @@ public final class StaticCluster implements AutoCloseable {
     @Override
     public void close() {
         members.parallelStream().forEach(ServerProcess::close);
+        try {
+            for (TcpRelay relay : relays) {
+                relay.close();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

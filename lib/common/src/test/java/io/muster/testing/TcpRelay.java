@@ -6,10 +6,15 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Forwards TCP connections to a loopback port, and can lose, delay or split their bytes.
@@ -24,6 +29,7 @@ public final class TcpRelay implements AutoCloseable {
     private volatile @Nullable Chopping chopping;
     private volatile @Nullable String trigger;
     private volatile @Nullable String refused;
+    private volatile Duration delay = Duration.ZERO;
     private volatile boolean muted;
     private volatile boolean cut;
 
@@ -49,6 +55,12 @@ public final class TcpRelay implements AutoCloseable {
     /// @param receiveBytes the socket buffer for responses, which limits what the target can send during a stall
     public void chop(long seed, int receiveBytes) {
         chopping = new Chopping(seed, receiveBytes);
+    }
+
+    /// Delays each direction of later connections, without limiting its rate.
+    public TcpRelay delay(Duration oneWay) {
+        delay = oneWay;
+        return this;
     }
 
     /// Stops reading from both sides until [#resume].
@@ -137,7 +149,9 @@ public final class TcpRelay implements AutoCloseable {
     private void forward(Socket from, Socket to, boolean requests, @Nullable Random sizes) {
         StringBuilder seen = new StringBuilder();
         byte[] buffer = new byte[BUFFER_BYTES];
-        try {
+        long delayNanos = delay.toNanos();
+        try (ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().factory())) {
             to.setTcpNoDelay(true);
             int count;
             while ((count = from.getInputStream().read(buffer, 0, nextSize(sizes))) > 0) {
@@ -156,7 +170,18 @@ public final class TcpRelay implements AutoCloseable {
                     }
                 }
                 if (!dead.contains(from) && (requests || !muted)) {
-                    to.getOutputStream().write(buffer, 0, count);
+                    byte[] bytes = Arrays.copyOf(buffer, count);
+                    if (delayNanos == 0) {
+                        to.getOutputStream().write(bytes);
+                    } else {
+                        var _ = later.schedule(
+                                () -> {
+                                    to.getOutputStream().write(bytes);
+                                    return bytes.length;
+                                },
+                                delayNanos,
+                                TimeUnit.NANOSECONDS);
+                    }
                 }
             }
         } catch (IOException e) {

@@ -24,7 +24,7 @@ public record Results(List<String> peers, Map<Row, Map<String, List<Double>>> fi
     String head() {
         StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-20s%-50s", "", ""));
         peers.forEach(peer -> line.append(String.format(Locale.ROOT, "%13s", peer)));
-        return line + "   ratio";
+        return line + "   ratio  ranges";
     }
 
     boolean has(Row row) {
@@ -40,13 +40,24 @@ public record Results(List<String> peers, Map<Row, Map<String, List<Double>>> fi
         double ratio = medians.size() == 2 ? row.ratio(medians.getFirst(), medians.getLast()) : Double.NaN;
         StringBuilder line = new StringBuilder(String.format(Locale.ROOT, "%-20s%-50s", row.word(), row.title()));
         medians.forEach(median -> line.append(String.format(Locale.ROOT, "%13s", shown(median))));
-        return line + String.format(Locale.ROOT, "%8s", ratio(ratio));
+        line.append(String.format(Locale.ROOT, "%8s", ratio(ratio)));
+        for (String peer : peers) {
+            List<Double> runs = sorted(row, peer);
+            if (runs.size() > 1) {
+                line.append("  ").append(shown(runs.getFirst())).append('-').append(shown(runs.getLast()));
+            }
+        }
+        return line.toString();
+    }
+
+    private List<Double> sorted(Row row, String peer) {
+        return figures.getOrDefault(row, Map.of()).getOrDefault(peer, List.of()).stream()
+                .sorted()
+                .toList();
     }
 
     private double median(Row row, String peer) {
-        List<Double> sorted = figures.getOrDefault(row, Map.of()).getOrDefault(peer, List.of()).stream()
-                .sorted()
-                .toList();
+        List<Double> sorted = sorted(row, peer);
         int middle = sorted.size() / 2;
         if (sorted.isEmpty()) {
             return Double.NaN;

@@ -24,12 +24,18 @@ record Target(String peer, StaticCluster cluster, KeySet keys) {
 
     /// Runs a cluster of each server during a measurement.
     static void withEach(Stage stage, Measurement measurement) throws IOException {
+        withEach(stage, Duration.ZERO, measurement);
+    }
+
+    /// The same with this round-trip time between the members.
+    static void withEach(Stage stage, Duration roundTrip, Measurement measurement) throws IOException {
         Path folder = Files.createDirectory(stage.data().resolve("targets"));
         List<Target> targets = new ArrayList<>();
         try {
             for (var server : stage.servers().entrySet()) {
                 stage.progress("writing " + KEYS + " keys to " + server.getKey());
-                var cluster = StaticCluster.start(server.getValue(), folder.resolve("cluster" + targets.size()), 3);
+                var cluster = StaticCluster.startDistant(
+                        server.getValue(), folder.resolve("cluster" + targets.size()), 3, roundTrip);
                 Target target = new Target(server.getKey(), cluster, new KeySet(KEYS, VALUE_BYTES));
                 targets.add(target);
                 target.keys().fill(target.leaderUrl(), _ -> {});

@@ -24,6 +24,10 @@ public final class V3Bench {
 
     private static List<Trial> trials() {
         List<Trial> trials = new ArrayList<>();
+        trials.add(new KubernetesTrial());
+        trials.add(new SteadyTrial());
+        trials.addAll(List.of(NewClusterTrial.values()));
+        trials.add(new DistantTrial());
         trials.add(new RequestTrial());
         trials.add(new EventTrial());
         trials.add(new IdleWatchTrial());

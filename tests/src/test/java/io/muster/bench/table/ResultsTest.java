@@ -16,7 +16,7 @@ class ResultsTest {
         List.of(1.0, 9.0, 2.0).forEach(seconds -> results.add(RESTART, "muster", seconds));
         List.of(1.0, 3.0).forEach(seconds -> results.add(RESTART, "etcd", seconds));
 
-        assertEquals("2.00 2.00 1.00", end(results, RESTART));
+        assertEquals("2.00 2.00 1.00 1.00-9.00 1.00-3.00", end(results, RESTART));
     }
 
     @Test
