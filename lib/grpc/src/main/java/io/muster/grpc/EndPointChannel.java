@@ -35,6 +35,9 @@ final class EndPointChannel extends AbstractChannel {
     private static final long JOINED_BYTES = 32 << 10;
     private static final long WRITE_BYTES = 256 << 10;
 
+    private static final ThreadLocal<ByteBuffer> SELECTOR_INPUT =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(READ_BYTES));
+
     private final GrpcConnection connection;
     private final EndPoint endPoint;
     private final ChannelConfig config = new DefaultChannelConfig(this) {
@@ -50,6 +53,8 @@ final class EndPointChannel extends AbstractChannel {
     private boolean awaitsInput;
     private boolean writes;
     private volatile boolean open = true;
+    // Whether input waits for Netty's thread. That thread then reads the rest, which slows down a flood.
+    private volatile boolean delivering;
 
     /// @param first what the client has sent already
     EndPointChannel(
@@ -64,9 +69,25 @@ final class EndPointChannel extends AbstractChannel {
         this.first = Unpooled.wrappedBuffer(first);
     }
 
-    /// Reads what has arrived. May be called on any thread.
+    /// Reads what has arrived, on Jetty's selector. To await further input from Netty's thread would wake the selector
+    /// again for each request.
     void read(Runnable orElse) {
-        onEventLoop(this::readAll, orElse);
+        ByteBuffer input = SELECTOR_INPUT.get().limit(0);
+        int filled = delivering ? 0 : fill(input);
+        if (filled < 0) {
+            connectionIsClosed();
+            return;
+        }
+        if (filled > 0) {
+            ByteBuf copy = alloc().heapBuffer(filled).writeBytes(input);
+            delivering = true;
+            onEventLoop(() -> deliverOne(copy), orElse);
+        }
+        if (filled > 0 && filled < READ_BYTES) {
+            connection.awaitInput();
+        } else {
+            onEventLoop(this::readAll, orElse);
+        }
     }
 
     /// Closes this channel after its connection. May be called on any thread.
@@ -203,7 +224,7 @@ final class EndPointChannel extends AbstractChannel {
         }
         for (int i = 0; i < READS_AT_ONCE && open && !ended; i++) {
             ByteBuf input = alloc().ioBuffer(READ_BYTES);
-            int filled = fill(input);
+            int filled = fill(input.nioBuffer(0, READ_BYTES).limit(0));
             if (filled > 0) {
                 deliver(input.writerIndex(filled));
                 continue;
@@ -216,6 +237,15 @@ final class EndPointChannel extends AbstractChannel {
         countUnsent();
         if (ended) {
             unsafe().close(voidPromise());
+        }
+    }
+
+    private void deliverOne(ByteBuf input) {
+        delivering = false;
+        if (open) {
+            deliver(input);
+            pipeline().fireChannelReadComplete();
+            countUnsent();
         }
     }
 
@@ -234,9 +264,8 @@ final class EndPointChannel extends AbstractChannel {
         }
     }
 
-    private int fill(ByteBuf input) {
-        // Jetty appends between the limit and the capacity.
-        ByteBuffer free = input.nioBuffer(0, READ_BYTES).limit(0);
+    // Jetty appends between the limit and the capacity.
+    private int fill(ByteBuffer free) {
         try {
             return endPoint.fill(free);
         } catch (IOException e) {

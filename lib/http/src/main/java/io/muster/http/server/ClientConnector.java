@@ -176,7 +176,7 @@ public final class ClientConnector extends ChannelConnector {
         public @Nullable Runnable onSelected() {
             Runnable task = super.onSelected();
             VerbatimConnection http = VerbatimConnection.on(this);
-            boolean stays = http != null && http.getMessagesIn() > 1;
+            boolean stays = http == null || http.getMessagesIn() > 1;
             if (task == null || stays || Invocable.getInvocationType(task) != InvocationType.NON_BLOCKING) {
                 return task;
             }
