@@ -85,8 +85,16 @@ final class RecentKeys implements TableReader {
             return cached.value();
         }
         byte[] row = source.get(table, key);
-        remember(write, table, key, row);
+        rememberMissed(write, table, key, row);
         return row;
+    }
+
+    private synchronized void rememberMissed(long write, Table table, byte[] key, byte @Nullable [] row) {
+        RowCache cache = cache(table);
+        if (cache != null && row != null) {
+            cache.missed((long) key.length + row.length);
+        }
+        remember(write, table, key, row);
     }
 
     private synchronized RowCache.@Nullable Row cached(long write, Table table, byte[] key) {

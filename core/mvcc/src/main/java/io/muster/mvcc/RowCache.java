@@ -15,6 +15,8 @@ final class RowCache {
     static final int MAX_ROW_BYTES = 16 << 10;
 
     private static final int CHUNK_BYTES = 64 << 10;
+    private static final long INITIAL_BYTES = 2 << 20;
+    private static final int GROWTH_PER_MISSED_BYTE = 2;
     private static final int WAYS = 8;
 
     // A row is its stamp, the sizes of its key and value, the key and the value.
@@ -38,8 +40,10 @@ final class RowCache {
 
     // Starts above 0, which marks an empty slot.
     private long end = CHUNK_BYTES;
+    private long start = CHUNK_BYTES;
+    private long allowedBytes = INITIAL_BYTES;
 
-    /// Takes memory only as it fills.
+    /// Takes memory only as it fills, and much of it only after [#missed].
     ///
     /// @param usualRowBytes decides the size of the index
     RowCache(long maxBytes, int usualRowBytes) {
@@ -87,11 +91,18 @@ final class RowCache {
         }
     }
 
+    /// Lets the cache grow, because a row of this size had to be read from the backend. Writes alone would fill it with
+    /// versions that nobody reads.
+    void missed(long rowBytes) {
+        if (rowBytes <= MAX_ROW_BYTES) {
+            allowedBytes += GROWTH_PER_MISSED_BYTE * (HEAD_BYTES + rowBytes);
+        }
+    }
+
     private int find(byte[] key, int hash) {
-        long oldest = Math.max(1, (end - 1) / CHUNK_BYTES - chunks.length + 1) * CHUNK_BYTES;
         int first = firstSlot(hash);
         for (int slot = first; slot < first + WAYS && slot < slots.length; slot++) {
-            if (slots[slot] >>> ADDRESS_BITS == tag(hash) && address(slot) >= oldest && hasKey(address(slot), key)) {
+            if (slots[slot] >>> ADDRESS_BITS == tag(hash) && address(slot) >= start && hasKey(address(slot), key)) {
                 return slot;
             }
         }
@@ -120,8 +131,10 @@ final class RowCache {
     private long allocate(int bytes) {
         long address = offset(end) + bytes > CHUNK_BYTES ? end + CHUNK_BYTES - offset(end) : end;
         end = address + bytes;
-        if (chunks[chunkNumber(address)] == null) {
-            chunks[chunkNumber(address)] = ByteBuffer.allocate(CHUNK_BYTES);
+        if (offset(address) == 0) {
+            boolean full = address - start >= Math.min(allowedBytes, (long) chunks.length * CHUNK_BYTES);
+            chunks[chunkNumber(address)] = full ? chunk(start) : ByteBuffer.allocate(CHUNK_BYTES);
+            start += full ? CHUNK_BYTES : 0;
         }
         return address;
     }

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +44,26 @@ class RowCacheTest {
             }
         }
         assertTrue(hits > steps / 2 && hits < steps * 0.95, hits + " hits");
+    }
+
+    @Test
+    void growsOnlyForRowsThatAreRead() {
+        RowCache large = new RowCache(16 << 20, 64);
+        IntFunction<byte[]> value = number -> Arrays.copyOf(key(number), 1000);
+        int rows = 8000;
+        for (int i = 0; i < 3 * rows; i++) {
+            large.put(key(i), value.apply(i), 0);
+        }
+        assertNull(large.get(key(2 * rows), 0));
+
+        for (int i = 0; i < rows; i++) {
+            large.missed(1000);
+            large.put(key(i), value.apply(i), 0);
+        }
+        for (int i = 0; i < rows; i++) {
+            assertArrayEquals(
+                    value.apply(i), Objects.requireNonNull(large.get(key(i), 0)).value());
+        }
     }
 
     @Test
