@@ -1,5 +1,8 @@
 package io.muster.consensus;
 
+import java.util.Collection;
+import java.util.Collections;
+
 /// Drops applied entries from the engine's log on the heap. The log on disk is not affected. For the engine's
 /// thread.
 ///
@@ -9,12 +12,15 @@ package io.muster.consensus;
 final class LogTrimmer {
     // Members that lag further behind are served from disk.
     private static final long MAX_KEPT_BYTES = 32 << 20;
+    // While no member lags. So few entries do not live long enough to reach the old generation.
+    private static final long USUAL_KEPT_BYTES = 256 << 10;
 
     private final EngineNode node;
     private final EngineStateMachine machine;
     private final int entries;
     private final long keptBytes;
     private long bytesAtMark;
+    private long keptAtMark;
 
     LogTrimmer(EngineNode node, EngineStateMachine machine, EngineSettings settings) {
         this.node = node;
@@ -25,7 +31,8 @@ final class LogTrimmer {
 
     /// Call for each applied entry, before the engine checks whether a snapshot is due.
     void applied(long index) {
-        if (index % entries == 0 || machine.appliedBytes() - bytesAtMark > keptBytes) {
+        long bytes = machine.appliedBytes() - bytesAtMark;
+        if (index % entries == 0 || bytes > Math.min(keptBytes, Math.max(USUAL_KEPT_BYTES, keptAtMark))) {
             trim(index, keptBytes);
         }
     }
@@ -35,18 +42,26 @@ final class LogTrimmer {
         trim(node.lastApplied(), 0);
     }
 
+    // A follower serves nobody.
+    private long firstNeeded() {
+        Collection<Long> matched = node.progress().matched().values();
+        return matched.isEmpty() ? Long.MAX_VALUE : Collections.min(matched);
+    }
+
     // The last entries stay, so that members that lag a little behind are served from memory.
     private void trim(long index, long bytesToKeep) {
         if (index <= node.snapshotIndex()) {
             return;
         }
+        long needed = firstNeeded();
         long dropThrough = index;
-        long bytes = 0;
+        keptAtMark = 0;
         while (dropThrough > index - EngineNode.entriesKept(entries) && node.hasEntry(dropThrough)) {
-            bytes += node.operation(dropThrough).encoded().length;
-            if (bytes > bytesToKeep) {
+            long bytes = keptAtMark + node.operation(dropThrough).encoded().length;
+            if (bytes > bytesToKeep || (bytes > USUAL_KEPT_BYTES && dropThrough < needed)) {
                 break;
             }
+            keptAtMark = bytes;
             dropThrough--;
         }
         bytesAtMark = machine.appliedBytes();

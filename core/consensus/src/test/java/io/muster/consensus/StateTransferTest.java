@@ -77,6 +77,19 @@ class StateTransferTest {
         assertTrue(cluster.third().bytesReceived < STATE_BYTES / 10, cluster.third().bytesReceived + " bytes");
     }
 
+    @Test
+    void onlyTheLeaderKeepsEntriesInMemoryAndOnlyWhileAMemberLacksThem() {
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2), 10_000, EngineSizes.ofProcess());
+        fill(cluster, 2 * KEYS);
+        assertTrue(cluster.leader().engine().node().hasEntry(10));
+        assertFalse(cluster.follower().engine().node().hasEntry(10));
+
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        fill(cluster, 2 * KEYS);
+        assertFalse(cluster.leader().engine().node().hasEntry(10));
+    }
+
     /// The log is still in memory, so the engine sends it. Each request takes several heartbeat intervals.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
