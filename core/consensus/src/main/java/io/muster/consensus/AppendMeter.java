@@ -4,14 +4,14 @@ import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.RaftMessage;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
-/// The meter of appends, which reads the messages that pass. The engine has at most one append with entries
-/// in flight to each follower, so another one means that the first was given up. May be called from any
-/// thread.
+/// The meter of appends, which reads the messages that pass. An append that does not continue those in flight to its
+/// follower means that they were given up. May be called from any thread.
 public final class AppendMeter {
     private final LongSupplier nanoTime;
     private final Map<Long, Tally> followers = new HashMap<>();
@@ -30,10 +30,13 @@ public final class AppendMeter {
         if (message instanceof AppendEntriesRequest request && carriesEntries(request)) {
             sent++;
             Tally tally = followers.computeIfAbsent(to, _ -> new Tally());
-            tally.giveUp();
+            tally.giveUpUnlessContinuedBy(request);
             if (onItsWay) {
-                tally.underWay =
-                        new Append(request.getTerm(), request.getFlowControlSequenceNumber(), nanoTime.getAsLong());
+                tally.underWay.add(new Append(
+                        request.getTerm(),
+                        request.getFlowControlSequenceNumber(),
+                        request.getLogEntries().getLast().getIndex(),
+                        nanoTime.getAsLong()));
             } else {
                 tally.failed++;
             }
@@ -59,12 +62,12 @@ public final class AppendMeter {
 
     private void answered(RaftMessage answer, long number, boolean taken) {
         Tally tally = followers.get(MemberEndpoint.idOf(answer.getSender()));
-        if (tally == null) {
+        if (tally == null || !tally.awaits(answer.getTerm(), number)) {
             return;
         }
-        Append append = tally.underWay;
-        if (append != null && append.number == number && append.term == answer.getTerm()) {
-            tally.underWay = null;
+        // A follower may answer several appends at once.
+        while (!tally.underWay.isEmpty() && tally.underWay.getFirst().number <= number) {
+            Append append = tally.underWay.remove();
             if (taken) {
                 tally.succeed((nanoTime.getAsLong() - append.since) / 1e6);
             } else {
@@ -77,10 +80,10 @@ public final class AppendMeter {
         return !request.getLogEntries().isEmpty();
     }
 
-    private record Append(int term, long number, long since) {}
+    private record Append(int term, long number, long lastIndex, long since) {}
 
     private static final class Tally {
-        private @Nullable Append underWay;
+        private final Deque<Append> underWay = new ArrayDeque<>();
         private long succeeded;
         private long failed;
         private double current;
@@ -89,10 +92,19 @@ public final class AppendMeter {
         private double minimum;
         private double maximum;
 
-        void giveUp() {
-            if (underWay != null) {
-                underWay = null;
-                failed++;
+        boolean awaits(int term, long number) {
+            Append last = underWay.peekLast();
+            return last != null && last.term == term && number <= last.number;
+        }
+
+        void giveUpUnlessContinuedBy(AppendEntriesRequest next) {
+            Append last = underWay.peekLast();
+            if (last != null
+                    && (last.term != next.getTerm()
+                            || last.lastIndex != next.getPreviousLogIndex()
+                            || last.number + 1 != next.getFlowControlSequenceNumber())) {
+                failed += underWay.size();
+                underWay.clear();
             }
         }
 

@@ -32,11 +32,7 @@ public final class DiskSpaceGate {
     /// Whether there is disk space for the entries.
     boolean admits(AppendEntriesRequest request) {
         List<LogEntry> entries = request.getLogEntries();
-        long bytes = 0;
-        for (LogEntry entry : entries) {
-            bytes += ((Operation) entry.getOperation()).encoded().length;
-        }
-        return entries.isEmpty() || store.hasRoomFor(bytes, entries.size());
+        return entries.isEmpty() || store.hasRoomFor(TransferMessages.entryBytes(request), entries.size());
     }
 
     /// Treats a request as a heartbeat when there is no space for its entries. The response acknowledges

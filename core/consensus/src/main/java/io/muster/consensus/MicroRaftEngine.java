@@ -47,6 +47,8 @@ public final class MicroRaftEngine implements RaftEngine {
     private final SlowVoters slowVoters;
     private final StateTransfer transfer;
     private final UrgentHeartbeats urgent;
+    private final AppendPipeline pipeline;
+    private final MessageInbox inbox;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
@@ -124,6 +126,8 @@ public final class MicroRaftEngine implements RaftEngine {
                 outbox::versionOf,
                 this::halt);
         this.urgent = new UrgentHeartbeats(node, clock, outbox, this::counts, transfer::handle);
+        this.pipeline = new AppendPipeline(node, scheduler::nanoTime, transport::send);
+        this.inbox = new MessageInbox(thread, this::hear);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);
         storage.forgetRecoveredEntries();
@@ -169,7 +173,10 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public void propose(Operation.Batch batch, Runnable refused) {
-        thread.submit(() -> leaderAppends.propose(batch, refused));
+        thread.submit(() -> {
+            leaderAppends.propose(batch, refused);
+            pipeline.advance();
+        });
     }
 
     @Override
@@ -179,20 +186,14 @@ public final class MicroRaftEngine implements RaftEngine {
 
     @Override
     public void receive(long from, ByteBuffer bytes) {
-        RaftMessage message = MessageReader.decode(from, bytes);
-        transport.received(message);
-        thread.submit(() -> thread.withoutQueueing(() -> hear(message)));
+        receive(from, bytes, () -> Trust.ALL);
     }
 
     @Override
     public void receive(long from, ByteBuffer bytes, Supplier<Trust> trust) {
         RaftMessage message = MessageReader.decode(from, bytes);
         transport.received(message);
-        thread.submit(() -> {
-            if (trust.get().admits(message)) {
-                thread.withoutQueueing(() -> hear(message));
-            }
-        });
+        inbox.add(message, trust);
     }
 
     @Override
@@ -222,11 +223,13 @@ public final class MicroRaftEngine implements RaftEngine {
 
     private void hear(RaftMessage message) {
         ForgottenEntries.lookAt(message, node);
+        pipeline.heard(message);
         if (!vote.ignores(message)) {
             emptyLog.hear(message, allowed -> firstElection.hear(allowed, transfer::handle));
         }
         urgent.heard(message);
         slowVoters.heard(message);
+        pipeline.advance();
     }
 
     private void applied(long index) {
@@ -248,6 +251,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private RaftMessage instead(long to, RaftMessage message) {
         RaftMessage sent = transfer.instead(to, message);
         urgent.sent(to, sent);
+        pipeline.sent(to, sent, !sent.equals(message));
         return sent;
     }
 

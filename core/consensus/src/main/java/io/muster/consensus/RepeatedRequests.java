@@ -1,6 +1,5 @@
 package io.muster.consensus;
 
-import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -37,11 +36,16 @@ final class RepeatedRequests {
         if (number == 0) {
             unanswered.merge(to, 1, Integer::sum);
         }
-        if (!isLarge(request)) {
+        // A request of the pipeline is no copy. A later copy would include all that are in transit.
+        long matched = node.matchIndex(new MemberEndpoint(to));
+        boolean ahead = matched > 0
+                && request.getPreviousLogIndex() > matched
+                && !request.getLogEntries().isEmpty();
+        if (!ahead && !isLarge(request)) {
             return message;
         }
         InTransit earlier = inTransit.get(to);
-        if (earlier != null && earlier.term == request.getTerm() && earlier.number < number) {
+        if (!ahead && earlier != null && earlier.term == request.getTerm() && earlier.number < number) {
             return TransferMessages.heartbeat(node, request.getQuerySequenceNumber(), number);
         }
         inTransit.put(to, new InTransit(request.getTerm(), number));
@@ -68,10 +72,6 @@ final class RepeatedRequests {
     }
 
     private static boolean isLarge(AppendEntriesRequest request) {
-        long bytes = 0;
-        for (LogEntry entry : request.getLogEntries()) {
-            bytes += ((Operation) entry.getOperation()).encoded().length;
-        }
-        return bytes > LARGE_BYTES;
+        return TransferMessages.entryBytes(request) > LARGE_BYTES;
     }
 }

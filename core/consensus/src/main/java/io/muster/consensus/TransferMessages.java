@@ -14,6 +14,9 @@ import java.util.List;
 
 /// Creates the messages that [StateTransfer] sends in place of the engine, or passes to it.
 final class TransferMessages {
+    /// The flow control number of no request, so that requests in flight remain so.
+    static final long NO_REQUEST = -1;
+
     private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
     private TransferMessages() {}
@@ -39,6 +42,14 @@ final class TransferMessages {
                 .setQuerySequenceNumber(query)
                 .setFlowControlSequenceNumber(number)
                 .build();
+    }
+
+    static long entryBytes(AppendEntriesRequest request) {
+        long bytes = 0;
+        for (LogEntry entry : request.getLogEntries()) {
+            bytes += ((Operation) entry.getOperation()).encoded().length;
+        }
+        return bytes;
     }
 
     static LogEntry entry(LogRecord.Entry stored) {

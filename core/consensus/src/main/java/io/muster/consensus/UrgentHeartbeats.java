@@ -24,8 +24,6 @@ final class UrgentHeartbeats {
     private static final int CLUSTER_VERSION = 4;
     // One and a half heartbeat intervals, see [EngineClock].
     private static final long OVERDUE_MILLIS = 1500;
-    // The flow control number of no request, so that requests in flight remain so.
-    private static final long NO_REQUEST = -1;
 
     private final EngineNode node;
     private final Clock clock;
@@ -132,7 +130,7 @@ final class UrgentHeartbeats {
                     .setSender(sender)
                     .setTerm(beat.term)
                     .setQuerySequenceNumber(beat.query)
-                    .setFlowControlSequenceNumber(NO_REQUEST)
+                    .setFlowControlSequenceNumber(TransferMessages.NO_REQUEST)
                     .build());
         }
     }
@@ -146,7 +144,7 @@ final class UrgentHeartbeats {
         if ((commits || node.leader() == null) && counts.getAsBoolean()) {
             engine.accept(TransferMessages.probe(
                             leader, beat.term, commits ? beat.committed : 0, commits ? beat.committedTerm : 0)
-                    .setFlowControlSequenceNumber(NO_REQUEST)
+                    .setFlowControlSequenceNumber(TransferMessages.NO_REQUEST)
                     .build());
         }
     }

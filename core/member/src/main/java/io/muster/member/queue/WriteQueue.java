@@ -1,5 +1,6 @@
 package io.muster.member.queue;
 
+import io.muster.consensus.PipelineDepth;
 import io.muster.host.loop.Scheduler;
 import io.muster.keyspace.Command;
 import io.muster.keyspace.CommandOutcome;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// not contain it.
 public final class WriteQueue {
     private static final int BATCH_BYTES = 64 << 10;
-    /// For batches in flight that left before they were full.
+    /// For batches in flight that left before they were full. Distant members get more.
     private static final int SLOTS = 2;
     /// Such batches, in flight or waiting for the v3 store. Further v3 commands would only wait behind them, in many
     /// small entries with an fsync each, which takes CPU time from a store that is already behind.
@@ -52,6 +53,7 @@ public final class WriteQueue {
     private final WriteLanes lanes;
     private final Deque<WriteBatch> toRepeat = new ArrayDeque<>();
     private final Map<Long, WriteBatch> sent = new HashMap<>();
+    private final PipelineDepth depth = new PipelineDepth();
     private long nextNumber;
     private int usedSlots;
     private int awaitingV3Store;
@@ -103,7 +105,9 @@ public final class WriteQueue {
                 return;
             }
             heldSlot = freeSlot(batch);
-            lanes.committed(batch, scheduler.nanoTime());
+            long now = scheduler.nanoTime();
+            lanes.committed(batch, now);
+            depth.responded(batch.sentNanos(), now);
             if (deferred == null) {
                 lanes.release(batch);
             } else if (heldSlot) {
@@ -309,7 +313,8 @@ public final class WriteQueue {
     }
 
     private boolean hasFreeSlot() {
-        return usedSlots < SLOTS && !(lanes.hasOnlyV3() && usedSlots + awaitingV3Store >= UNAPPLIED_V3_BATCHES);
+        int counted = Math.max(0, usedSlots - depth.additional());
+        return counted < SLOTS && !(lanes.hasOnlyV3() && counted + awaitingV3Store >= UNAPPLIED_V3_BATCHES);
     }
 
     private boolean freeSlot(WriteBatch batch) {

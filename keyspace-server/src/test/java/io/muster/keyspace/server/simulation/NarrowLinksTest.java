@@ -10,6 +10,7 @@ import io.muster.keyspace.Key;
 import io.muster.keyspace.Outcome;
 import io.muster.keyspace.Read;
 import io.muster.member.MemberProbe;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// How long requests and a failover take while large values cross narrow links.
@@ -49,6 +51,35 @@ class NarrowLinksTest {
         pass(1_000);
         assertSucceedsWithin(3_400, write(leader(), 3_000));
         assertSucceedsWithin(700, write(leader(), 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0", "true, 200", "false, 0"})
+    void overlappingWritesDoNotWaitForEachOtherOnDistantLinks(boolean atLeader, int size) {
+        for (SimulatedMember from : world.members()) {
+            world.network().throttle(from.id(), 1 << 30);
+            world.members().forEach(to -> world.network().delay(from.id(), to.id(), nanos(25)));
+        }
+        SimulatedMember member = atLeader ? leader() : followers().getFirst();
+        // The members forget the short round trips of the start.
+        for (int i = 0; i < 25; i++) {
+            assertSucceedsWithin(200, write(member, 0));
+            pass(1_000);
+        }
+        List<CompletableFuture<Long>> latencies = new ArrayList<>();
+        for (int i = 0; i < 50; i++) {
+            long start = world.timeline().nanos();
+            latencies.add(write(member, size).thenApply(outcome -> {
+                assertInstanceOf(Event.class, outcome);
+                return world.timeline().nanos() - start;
+            }));
+            pass(7);
+        }
+        pass(1_000);
+        for (CompletableFuture<Long> latency : latencies) {
+            long took = latency.getNow(Long.MAX_VALUE);
+            assertTrue(took < nanos(atLeader ? 70 : 120), took + " ns");
+        }
     }
 
     @Test
