@@ -84,3 +84,12 @@ archive=$home/cds/servers.jsa
 jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -XX:-CreateCoredumpOnCrash
     -XX:MetaspaceSize=128m -XX:TrimNativeHeapInterval=5000 -Djdk.nio.maxCachedBufferSize=262144
     -Dorg.eclipse.jetty.util.referencesPerCacheLine=16 --enable-native-access=ALL-UNNAMED"
+
+# Deep inlining compiles a request's long call chain many times over, which lengthens the warm-up.
+jvm_options="$jvm_options -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
+
+# The young generation would follow the machine's memory, and all of it becomes resident. Heap.java knows this size.
+case " ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} " in
+*" -Xmx"[1-9][0-9][mM]" "* | *" -Xmn"* | *NewSize=* | *NewRatio=* | *-UseParallelGC*) ;;
+*) jvm_options="$jvm_options -XX:MaxNewSize=32m" ;;
+esac

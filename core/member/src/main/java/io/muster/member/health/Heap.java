@@ -49,9 +49,17 @@ public interface Heap {
     ///
     /// @param pool empty when the collector does not report one; the heap then seems to be empty
     record OldGeneration(Optional<MemoryPoolMXBean> pool) implements Heap {
+        // As the launcher sets it.
+        private static final long SMALL_YOUNG_BYTES = 32 << 20;
+
         @Override
         public long mostBytes() {
             long most = pool.map(old -> old.getUsage().getMax()).orElse(0L);
+            long young = HeapShare.heapBytes() - most;
+            if (young > 0 && young <= SMALL_YOUNG_BYTES) {
+                // Requests need the third of the heap that a usual young generation would keep free.
+                return Math.min(most, (most + SMALL_YOUNG_BYTES) / 3 * 2);
+            }
             return most > 0 ? most : HeapShare.heapBytes();
         }
 

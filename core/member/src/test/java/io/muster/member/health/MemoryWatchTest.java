@@ -26,6 +26,16 @@ class MemoryWatchTest {
     }
 
     @Test
+    void aSmallHeapIsCollectedWithoutWrites() {
+        var heap = new StatedHeap(4L << 30);
+        heap.holdGarbage(3);
+        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
+            watch.start();
+            Eventually.await("a collection", () -> heap.collections.get() == 1);
+        }
+    }
+
+    @Test
     void aLargeV2KeyspaceIsNotCollectedForLessGarbageThanItsSize() {
         var heap = new StatedHeap(4L << 30);
         heap.holdLive(25);
