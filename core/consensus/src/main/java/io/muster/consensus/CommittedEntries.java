@@ -50,11 +50,14 @@ final class CommittedEntries {
 
     private void compare(RaftEndpoint leader, long index, int term) {
         int known = index > node.commitIndex() ? 0 : node.termOf(index);
-        if (known != 0 && known != term) {
+        // Terms never decrease in a log, which also bounds those of the entries that have left the heap.
+        boolean tooNew = index < node.snapshotIndex() && term > node.snapshot().getTerm();
+        if (tooNew || (known != 0 && known != term)) {
             // After a restart, the member must still know which entries are committed.
             store.noteApplied();
             throw new IllegalStateException("the leader, member " + leader + ", contradicts entry " + index
-                    + " of the log: there it is of term " + term + ", here one of term " + known
+                    + " of the log: there it is of term " + term + ", here one of "
+                    + (known == 0 ? "an earlier term" : "term " + known)
                     + " is committed; find out which data is right, and let the other member join"
                     + " again with an empty data directory");
         }

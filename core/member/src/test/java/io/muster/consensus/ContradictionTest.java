@@ -43,6 +43,16 @@ class ContradictionTest {
     }
 
     @Test
+    void anEntryThatHasLeftTheHeapIsCompared() throws Exception {
+        try (ScriptedMember follower = ScriptedMember.start(root, 0)) {
+            FIRST_LEADER.install(State.of(95, "1", 1), follower);
+            follower.receive(FIRST_LEADER.append(95, 1, 96, entry(96, 1)));
+            follower.awaitSent(AppendEntriesSuccessResponse.class, answer -> answer.getLastLogIndex() == 96);
+            assertHalts(51, NEXT_LEADER.append(50, 1, 50, entry(51, 2)), follower);
+        }
+    }
+
+    @Test
     void whatIsNotCommittedGivesWay() throws Exception {
         try (ScriptedMember follower = follower()) {
             follower.receive(NEXT_LEADER.append(2, 1, 3, entry(3, 2)));
