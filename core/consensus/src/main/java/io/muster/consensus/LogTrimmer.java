@@ -14,6 +14,8 @@ final class LogTrimmer {
     private static final long MAX_KEPT_BYTES = 32 << 20;
     // While no member lags. So few entries do not live long enough to reach the old generation.
     private static final long USUAL_KEPT_BYTES = 256 << 10;
+    // Heartbeats that have waited behind a large entry refer to the one before it.
+    private static final int LEAST_KEPT_ENTRIES = 2;
 
     private final EngineNode node;
     private final EngineStateMachine machine;
@@ -53,7 +55,7 @@ final class LogTrimmer {
         if (index <= node.snapshotIndex()) {
             return;
         }
-        long needed = firstNeeded();
+        long needed = Math.min(firstNeeded(), index - LEAST_KEPT_ENTRIES + 1);
         long dropThrough = index;
         keptAtMark = 0;
         while (dropThrough > index - EngineNode.entriesKept(entries) && node.hasEntry(dropThrough)) {

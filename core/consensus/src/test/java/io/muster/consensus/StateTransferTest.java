@@ -90,6 +90,21 @@ class StateTransferTest {
         assertFalse(cluster.leader().engine().node().hasEntry(10));
     }
 
+    @Test
+    void consecutiveLargeEntriesCrossANarrowLinkOnce() {
+        EngineCluster cluster = new EngineCluster(() -> new MapReplica(2), 10_000, EngineSizes.ofProcess());
+        cluster.write("/first", 1);
+        cluster.third().start();
+        assertCatchesUp(cluster);
+        cluster.third().engine().ownWriteCommitted();
+        cluster.follower().stop();
+        cluster.third().bytesPerSecond = 500_000;
+        for (int i = 0; i < 6; i++) {
+            cluster.write("/large", 300_000);
+        }
+        assertTrue(cluster.third().bytesReceived < 1_900_000, cluster.third().bytesReceived + " bytes");
+    }
+
     /// The log is still in memory, so the engine sends it. Each request takes several heartbeat intervals.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
