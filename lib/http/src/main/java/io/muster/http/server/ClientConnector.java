@@ -145,11 +145,15 @@ public final class ClientConnector extends ChannelConnector {
     }
 
     private final class ServedEndPoint extends SocketChannelEndPoint implements SlowClientCheck.Counting {
+        // After about so many, an HTTP/2 connection has exchanged its settings and made its first call.
+        private static final int SETUP_SELECTIONS = 4;
+
         private final ManagedSelector selector;
         private final NewConnectionQueue newConnections;
 
         // Written by the thread that writes to the client, which is one at a time.
         private volatile long sent;
+        private long upgradedSelections;
 
         ServedEndPoint(
                 SocketChannel channel,
@@ -176,7 +180,7 @@ public final class ClientConnector extends ChannelConnector {
         public @Nullable Runnable onSelected() {
             Runnable task = super.onSelected();
             VerbatimConnection http = VerbatimConnection.on(this);
-            boolean stays = http == null || http.getMessagesIn() > 1;
+            boolean stays = http == null ? ++upgradedSelections > SETUP_SELECTIONS : http.getMessagesIn() > 1;
             if (task == null || stays || Invocable.getInvocationType(task) != InvocationType.NON_BLOCKING) {
                 return task;
             }
