@@ -19,8 +19,13 @@ import java.util.function.LongSupplier;
 final class AppendPipeline {
     // Beyond this, bandwidth matters more than distance.
     private static final long MAX_BYTES = 1 << 20;
+    // Rounds of reads are repeated for as long as a follower is down.
+    private static final int MAX_REQUESTS = 64;
+    // Earlier releases lack the MessageInbox, so a slow disk would fsync each request.
+    private static final int CLUSTER_VERSION = 4;
 
     private final EngineNode node;
+    private final Outbox outbox;
     private final LongSupplier nanoTime;
     private final BiConsumer<Long, RaftMessage> send;
     private final Map<Long, Window> windows = new TreeMap<>();
@@ -41,8 +46,9 @@ final class AppendPipeline {
         }
     }
 
-    AppendPipeline(EngineNode node, LongSupplier nanoTime, BiConsumer<Long, RaftMessage> send) {
+    AppendPipeline(EngineNode node, Outbox outbox, LongSupplier nanoTime, BiConsumer<Long, RaftMessage> send) {
         this.node = node;
+        this.outbox = outbox;
         this.nanoTime = nanoTime;
         this.send = send;
     }
@@ -63,8 +69,12 @@ final class AppendPipeline {
                 ? node.matchIndex(new MemberEndpoint(to))
                 : window.requests.getLast().lastIndex;
         long number = request.getFlowControlSequenceNumber();
-        if (replaced || number == 0 || end <= 0 || request.getPreviousLogIndex() != end) {
+        if (number == 0 || end <= 0 || window.requests.size() >= MAX_REQUESTS) {
             window.clear();
+            return;
+        }
+        // The engine repeats a request after a heartbeat interval, which a long round trip exceeds.
+        if (replaced || request.getPreviousLogIndex() != end) {
             return;
         }
         long bytes = TransferMessages.entryBytes(request);
@@ -99,7 +109,7 @@ final class AppendPipeline {
     }
 
     private void advance(long to, Window window) {
-        if (window.requests.isEmpty() || window.depth.additional() == 0) {
+        if (window.requests.isEmpty() || window.depth.additional() == 0 || outbox.versionOf(to) < CLUSTER_VERSION) {
             return;
         }
         long end = window.requests.getLast().lastIndex;

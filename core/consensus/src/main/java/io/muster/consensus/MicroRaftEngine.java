@@ -126,7 +126,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 outbox::versionOf,
                 this::halt);
         this.urgent = new UrgentHeartbeats(node, clock, outbox, this::counts, transfer::handle);
-        this.pipeline = new AppendPipeline(node, scheduler::nanoTime, transport::send);
+        this.pipeline = new AppendPipeline(node, outbox, scheduler::nanoTime, transport::send);
         this.inbox = new MessageInbox(thread, this::hear);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);

@@ -21,7 +21,7 @@ final class RepeatedRequests {
     // By follower, the heartbeats without a number that may still get a response.
     private final Map<Long, Integer> unanswered = new HashMap<>();
 
-    private record InTransit(int term, long number) {}
+    private record InTransit(int term, long number, long previousIndex) {}
 
     RepeatedRequests(EngineNode node) {
         this.node = node;
@@ -45,10 +45,13 @@ final class RepeatedRequests {
             return message;
         }
         InTransit earlier = inTransit.get(to);
-        if (!ahead && earlier != null && earlier.term == request.getTerm() && earlier.number < number) {
+        if (earlier != null
+                && earlier.term == request.getTerm()
+                && earlier.number < number
+                && (!ahead || request.getPreviousLogIndex() <= earlier.previousIndex)) {
             return TransferMessages.heartbeat(node, request.getQuerySequenceNumber(), number);
         }
-        inTransit.put(to, new InTransit(request.getTerm(), number));
+        inTransit.put(to, new InTransit(request.getTerm(), number, request.getPreviousLogIndex()));
         return request;
     }
 

@@ -54,16 +54,16 @@ class NarrowLinksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, 0", "true, 200", "false, 0"})
-    void overlappingWritesDoNotWaitForEachOtherOnDistantLinks(boolean atLeader, int size) {
+    @CsvSource({"true, 0, 50", "true, 200, 50", "false, 0, 50", "true, 0, 160"})
+    void overlappingWritesDoNotWaitForEachOtherOnDistantLinks(boolean atLeader, int size, int roundTrip) {
         for (SimulatedMember from : world.members()) {
             world.network().throttle(from.id(), 1 << 30);
-            world.members().forEach(to -> world.network().delay(from.id(), to.id(), nanos(25)));
+            world.members().forEach(to -> world.network().delay(from.id(), to.id(), nanos(roundTrip / 2)));
         }
         SimulatedMember member = atLeader ? leader() : followers().getFirst();
         // The members forget the short round trips of the start.
         for (int i = 0; i < 25; i++) {
-            assertSucceedsWithin(200, write(member, 0));
+            assertSucceedsWithin(4 * roundTrip, write(member, 0));
             pass(1_000);
         }
         List<CompletableFuture<Long>> latencies = new ArrayList<>();
@@ -78,7 +78,7 @@ class NarrowLinksTest {
         pass(1_000);
         for (CompletableFuture<Long> latency : latencies) {
             long took = latency.getNow(Long.MAX_VALUE);
-            assertTrue(took < nanos(atLeader ? 70 : 120), took + " ns");
+            assertTrue(took < nanos((atLeader ? 1 : 2) * roundTrip + 20), took + " ns");
         }
     }
 
