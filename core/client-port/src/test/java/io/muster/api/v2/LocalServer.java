@@ -375,6 +375,11 @@ public final class LocalServer implements AutoCloseable, MemberView {
     }
 
     @Override
+    public List<MemberInfo> leftBehind() {
+        return List.of();
+    }
+
+    @Override
     public boolean wasRemoved(long id) {
         return false;
     }
