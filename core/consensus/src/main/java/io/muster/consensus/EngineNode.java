@@ -233,15 +233,6 @@ final class EngineNode {
         }
     }
 
-    /// Like [#resumeAfter], but a repeated request starts after the acknowledged entries again.
-    void sendAhead(RaftEndpoint member, long index) {
-        FollowerState follower = follower(member);
-        if (follower != null) {
-            resumeAfter(member, index);
-            follower.nextIndex(follower.matchIndex() + 1);
-        }
-    }
-
     /// The time of a member's last response, by the engine's clock; empty when this member does not lead
     /// it.
     OptionalLong lastResponse(RaftEndpoint member) {
