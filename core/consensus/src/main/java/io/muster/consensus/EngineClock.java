@@ -20,21 +20,39 @@ final class EngineClock extends Clock {
     private final long heartbeatNanos;
     private final LongSupplier nanoTime;
     private long start;
+    private boolean stopped;
+    private long stoppedOrResumedAt;
 
     /// @param nanoTime a monotonic clock in nanoseconds
     EngineClock(Duration heartbeat, LongSupplier nanoTime) {
         this.heartbeatNanos = heartbeat.toNanos();
         this.nanoTime = nanoTime;
         this.start = nanoTime.getAsLong();
+        this.stoppedOrResumedAt = start;
     }
 
     long heartbeatNanos() {
         return heartbeatNanos;
     }
 
-    /// Skips time that has passed. For the engine's thread.
-    void skip(long realNanos) {
-        start += realNanos;
+    /// Skips time that has passed, but none that [#stop] has covered.
+    synchronized void skip(long realNanos) {
+        if (!stopped) {
+            start += Math.min(realNanos, nanoTime.getAsLong() - stoppedOrResumedAt);
+        }
+    }
+
+    /// Stops the clock until [#resume].
+    synchronized void stop() {
+        stopped = true;
+        stoppedOrResumedAt = nanoTime.getAsLong();
+    }
+
+    synchronized void resume() {
+        long now = nanoTime.getAsLong();
+        start += now - stoppedOrResumedAt;
+        stoppedOrResumedAt = now;
+        stopped = false;
     }
 
     /// Converts an engine delay to real time.
@@ -57,8 +75,8 @@ final class EngineClock extends Clock {
     // Starts far from zero, because the engine uses the time 0 for "never" and compares it with the present
     // time.
     @Override
-    public long millis() {
-        long elapsed = nanoTime.getAsLong() - start;
+    public synchronized long millis() {
+        long elapsed = (stopped ? stoppedOrResumedAt : nanoTime.getAsLong()) - start;
         return 1_000_000_000L + elapsed / heartbeatNanos * 1000 + elapsed % heartbeatNanos * 1000 / heartbeatNanos;
     }
 

@@ -85,6 +85,10 @@ public final class FrameKind {
     /// Response to [#PING], with the same content.
     public static final byte PONG = 41;
 
+    /// Notice of a pause, see [AnnouncedPauses]. Contains the term (4 bytes) and 1 byte, which is 1 before the pause
+    /// and 0 after it. Needs cluster version 4.
+    public static final byte PAUSE = 42;
+
     private FrameKind() {}
 
     /// Whether frames of this kind may overtake all others. They are small, and their order does not matter.
@@ -92,7 +96,7 @@ public final class FrameKind {
         return switch (kind) {
             case HEARTBEAT, HEARTBEAT_RESPONSE, SLOW_DISK_HEARTBEAT, READ_INDEX, READ_INDEX_IS, READ_INDEX_REFUSED ->
                 true;
-            case ROLL_CALL, ROLL_CALL_PRESENT, PING, PONG -> true;
+            case ROLL_CALL, ROLL_CALL_PRESENT, PING, PONG, PAUSE -> true;
             default -> false;
         };
     }

@@ -49,6 +49,7 @@ public final class MicroRaftEngine implements RaftEngine {
     private final UrgentHeartbeats urgent;
     private final AppendPipeline pipeline;
     private final MessageInbox inbox;
+    private final AnnouncedPauses pauses;
     private final ReadIndexRounds reads;
     private final EngineMembership membership;
     private final Replica replica;
@@ -102,7 +103,6 @@ public final class MicroRaftEngine implements RaftEngine {
         var unapplied = new UnappliedEntries(node);
         var spaceGate = new DiskSpaceGate(node, unapplied, store);
         this.leaderAppends = new LeaderAppends(node, thread, replica, unapplied, spaceGate);
-        MessageFilter filter = new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send));
         this.emptyLog = new EmptyLog(node, recovered, store::setLacking);
         this.firstElection = new FirstElection(node, recovered, scheduler::nanoTime);
         this.lostLeader = new LostLeader(node);
@@ -117,7 +117,7 @@ public final class MicroRaftEngine implements RaftEngine {
                 thread,
                 machine,
                 store,
-                filter,
+                new MessageFilter(node, store, spaceGate, new SnapshotBoundary(node, transport::send)),
                 storage,
                 replica,
                 settings,
@@ -128,6 +128,7 @@ public final class MicroRaftEngine implements RaftEngine {
         this.urgent = new UrgentHeartbeats(node, clock, outbox, this::counts, transfer::handle);
         this.pipeline = new AppendPipeline(node, outbox, scheduler::nanoTime, transport::send);
         this.inbox = new MessageInbox(thread, this::hear);
+        this.pauses = new AnnouncedPauses(node, clock, settings, thread.loop(), outbox);
         this.reads = new ReadIndexRounds(node.node(), thread);
         this.membership = new EngineMembership(node, clock);
         storage.forgetRecoveredEntries();
@@ -185,8 +186,8 @@ public final class MicroRaftEngine implements RaftEngine {
     }
 
     @Override
-    public void receive(long from, ByteBuffer bytes) {
-        receive(from, bytes, () -> Trust.ALL);
+    public AnnouncedPauses pauses() {
+        return pauses;
     }
 
     @Override

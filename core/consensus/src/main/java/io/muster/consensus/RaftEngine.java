@@ -39,7 +39,9 @@ public interface RaftEngine extends AutoCloseable {
     /// Handles a message from another member.
     ///
     /// @throws IllegalArgumentException when the bytes are not a message
-    void receive(long from, ByteBuffer message);
+    default void receive(long from, ByteBuffer message) {
+        receive(from, message, () -> Trust.ALL);
+    }
 
     /// Handles a message if its sender is trusted when the engine's thread gets to it.
     ///
@@ -122,6 +124,8 @@ public interface RaftEngine extends AutoCloseable {
 
     /// Tells how long the engine's thread has made no progress.
     EngineWatchdog watchdog();
+
+    AnnouncedPauses pauses();
 
     /// Soon drops as much of the log as possible, because memory is short.
     void relieveMemory();

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,23 @@ class EngineClockTest {
         EngineClock clock = new EngineClock(Duration.ofMillis(300), System::nanoTime);
         assertEquals(4, clock.engineSeconds(Duration.ofSeconds(1)));
         assertTrue(clock.realNanos(TimeUnit.SECONDS.toNanos(4)) >= TimeUnit.SECONDS.toNanos(1));
+    }
+
+    @Test
+    void aDiskWaitAcrossAPauseDoesNotSetTheClockBack() {
+        AtomicLong now = new AtomicLong();
+        EngineClock clock = new EngineClock(Duration.ofNanos(1000), now::get);
+        long before = clock.millis();
+
+        clock.stop();
+        now.addAndGet(3000);
+        assertEquals(before, clock.millis());
+        clock.resume();
+        now.addAndGet(500);
+        clock.skip(3500);
+        now.addAndGet(7);
+
+        assertEquals(before + 7, clock.millis());
     }
 
     @ParameterizedTest

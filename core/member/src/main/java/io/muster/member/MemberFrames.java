@@ -31,6 +31,7 @@ record MemberFrames(
                             from, frame.getInt(), frame.hasRemaining() ? delayIn(frame) : Duration.ZERO);
                 case FrameKind.APPLY_DELAY -> engine.receiveApplyDelay(from, delayIn(frame));
                 case FrameKind.HEARTBEAT, FrameKind.HEARTBEAT_RESPONSE -> engine.receiveUrgent(from, kind, frame);
+                case FrameKind.PAUSE -> engine.pauses().received(from, frame);
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
                 case FrameKind.CHECKSUM -> checks.received(from, frame);
                 case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());

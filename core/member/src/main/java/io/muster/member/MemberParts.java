@@ -16,6 +16,7 @@ import io.muster.member.health.DigestLog;
 import io.muster.member.health.DiskMeters;
 import io.muster.member.health.DiskReport;
 import io.muster.member.health.DiskSpaceWatch;
+import io.muster.member.health.Heap;
 import io.muster.member.health.MemoryWatch;
 import io.muster.member.peer.MemberFigures;
 import io.muster.member.peer.PeerFigures;
@@ -96,7 +97,7 @@ final class MemberParts {
                 self, storage, settings.data().minFreeBytes(), engine::group, links, scheduler, this::afterLookAtSpace);
         this.memory = new MemoryWatch(
                 self,
-                machine.heap(),
+                new Heap.Announced(machine.heap(), engine.pauses()::run),
                 () -> store.index() + state.v3Mark().index(),
                 () -> engine.group().members(),
                 links,

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class StatedHeap implements Heap {
     public final AtomicInteger collections = new AtomicInteger();
     public final AtomicInteger looks = new AtomicInteger();
+    volatile Runnable duringCollection = () -> {};
     private final long most;
     private volatile int keptPercent;
     private volatile int garbagePercent;
@@ -54,6 +55,7 @@ public final class StatedHeap implements Heap {
 
     @Override
     public void collect() {
+        duringCollection.run();
         collections.incrementAndGet();
         garbagePercent = 0;
         live = most / 100 * keptPercent;

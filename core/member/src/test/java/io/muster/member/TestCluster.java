@@ -129,6 +129,12 @@ public final class TestCluster implements AutoCloseable {
         return startStable(root, size, 10_000);
     }
 
+    static TestCluster startWithHeaps(Path root, int size, long heapBytes) {
+        TestCluster cluster = new TestCluster(root, size, 10_000, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk());
+        cluster.ids().forEach(id -> cluster.heaps.put(id, new StatedHeap(heapBytes)));
+        return started(cluster);
+    }
+
     static TestCluster startStable(Path root, int size, int snapshotCount) {
         return started(new TestCluster(root, size, snapshotCount, STABLE_ELECTION_TIMEOUT, _ -> new FileDisk()));
     }

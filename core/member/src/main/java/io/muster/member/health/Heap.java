@@ -7,9 +7,13 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 
 /// The part of the heap that holds long-lived objects.
 public interface Heap {
+    /// Up to this use, a collection is short even if everything is live.
+    long SMALL_BYTES = 192 << 20;
+
     /// The capacity in bytes.
     long mostBytes();
 
@@ -27,6 +31,35 @@ public interface Heap {
         return new OldGeneration(ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isCollectionUsageThresholdSupported())
                 .max(Comparator.comparingLong(pool -> pool.getUsage().getMax())));
+    }
+
+    /// A heap whose long collections the other members are told about.
+    ///
+    /// @param pause runs such a collection on the caller's thread
+    record Announced(Heap heap, Executor pause) implements Heap {
+        @Override
+        public long mostBytes() {
+            return heap.mostBytes();
+        }
+
+        @Override
+        public long usedBytes() {
+            return heap.usedBytes();
+        }
+
+        @Override
+        public long liveBytes() {
+            return heap.liveBytes();
+        }
+
+        @Override
+        public void collect() {
+            if (heap.usedBytes() > SMALL_BYTES) {
+                pause.execute(heap::collect);
+            } else {
+                heap.collect();
+            }
+        }
     }
 
     /// Another program's heap, whose use says nothing about the member. It never counts as full.

@@ -58,8 +58,6 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     // The least garbage for a collection after v3 entries.
     private static final long V3_GARBAGE_BYTES = 128 << 20;
 
-    // Up to this size, a collection is short even if everything is live.
-    private static final long SMALL_HEAP_BYTES = 192 << 20;
     // Clients write at most this part of the heap between two looks.
     private static final int UNSEEN_PART = 32;
 
@@ -223,8 +221,8 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
 
     // The collector would let the remains of long requests and closed connections fill the whole heap first.
     private boolean isSmallButGrowing(long used) {
-        return used <= SMALL_HEAP_BYTES
-                && used - heap.liveBytes() >= SMALL_HEAP_BYTES / 2
+        return used <= Heap.SMALL_BYTES
+                && used - heap.liveBytes() >= Heap.SMALL_BYTES / 2
                 && takesLessThanOneIn(CLEARING_PART);
     }
 
