@@ -147,13 +147,6 @@ final class ReplicatedKeyspace implements Keyspace {
         return store.index();
     }
 
-    /// See [MemoryWatch#appliedV3].
-    void appliedV3(long bytes) {
-        if (memory != null) {
-            memory.appliedV3(bytes);
-        }
-    }
-
     /// Completes the requests that wait for an entry. For the engine's thread.
     void applied(Operation.Batch batch, long raftIndex, List<CommandOutcome> outcomes) {
         if (memory != null) {

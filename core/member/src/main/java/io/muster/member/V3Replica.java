@@ -113,7 +113,6 @@ final class V3Replica {
         // A store that got ahead of the log on disk would skip the entries that a forced start puts in their place.
         setup.engine.flushThrough(entry.index());
         applier().apply(entry, results, replaying);
-        setup.keyspace.appliedV3(entry.weight());
         // Before the entry is applied, because v2's admin routes must wait for it if it enables auth.
         setup.inUse.complete(null);
     }

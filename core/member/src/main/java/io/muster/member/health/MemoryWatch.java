@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Large values survive the collections of young objects. A heap full of them would grow to its maximum,
 /// and all clients wait while the system finds memory for each growth. So a collection also runs when large
-/// values written since the last one fill much of the heap. The same goes for v3 entries, which the log keeps just
-/// long enough to grow old, while their data is on disk.
+/// values written since the last one fill much of the heap. Other garbage is collected when the heap has
+/// doubled, so that memory use follows the data and not the machine's size.
 public final class MemoryWatch implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -55,8 +55,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     private static final int LARGE_PART = 4;
     private static final int CLEARING_PART = 100;
 
-    // The least garbage for a collection after v3 entries.
-    private static final long V3_GARBAGE_BYTES = 128 << 20;
+    private static final long LEAST_GARBAGE_BYTES = 96 << 20;
 
     // Clients write at most this part of the heap between two looks.
     private static final int UNSEEN_PART = 32;
@@ -73,7 +72,6 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     private final Map<Long, Long> reports = new ConcurrentHashMap<>();
     private final AtomicLong unseen = new AtomicLong();
     private final AtomicLong largeSince = new AtomicLong();
-    private final AtomicLong v3Since = new AtomicLong();
     private final long unseenMax;
     private final Scheduler scheduler;
     private final EventLoop loop;
@@ -136,11 +134,6 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         }
     }
 
-    /// Counts the heap that an applied v3 entry takes.
-    public void appliedV3(long bytes) {
-        v3Since.addAndGet(bytes);
-    }
-
     /// Records the report of another member that it is short of memory.
     public void received(long from) {
         reports.put(from, scheduler.nanoTime());
@@ -183,7 +176,7 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         long used = heap.usedBytes();
         if (used < full) {
             isShort = false;
-            if (isFullOfLargeValues(used) || isFullOfV3Entries(used) || isSmallButGrowing(used)) {
+            if (isFullOfLargeValues(used) || hasDoubled(used)) {
                 collect();
             }
         } else {
@@ -212,18 +205,9 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
     }
 
     // The pause grows with the live data, such as a large v2 keyspace, so the garbage must be worth it.
-    private boolean isFullOfV3Entries(long used) {
+    private boolean hasDoubled(long used) {
         long live = heap.liveBytes();
-        return v3Since.get() > used / LARGE_PART
-                && used - live >= Math.max(V3_GARBAGE_BYTES, live)
-                && takesLessThanOneIn(COLLECTING_PART);
-    }
-
-    // The collector would let the remains of long requests and closed connections fill the whole heap first.
-    private boolean isSmallButGrowing(long used) {
-        return used <= Heap.SMALL_BYTES
-                && used - heap.liveBytes() >= Heap.SMALL_BYTES / 2
-                && takesLessThanOneIn(CLEARING_PART);
+        return used - live >= Math.max(LEAST_GARBAGE_BYTES, live) && takesLessThanOneIn(COLLECTING_PART);
     }
 
     private boolean mayHaveRoomAgain() {
@@ -243,7 +227,6 @@ public final class MemoryWatch implements MeterBinder, AutoCloseable {
         collectedNanos = scheduler.nanoTime();
         collectingNanos = collectedNanos - begun;
         largeSince.set(0);
-        v3Since.set(0);
     }
 
     private Failure here(long most) {

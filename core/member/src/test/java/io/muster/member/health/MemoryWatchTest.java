@@ -11,26 +11,16 @@ import org.junit.jupiter.api.Test;
 
 class MemoryWatchTest {
     @Test
-    void oldV3EntriesAreCollectedLongBeforeTheHeapIsFull() {
+    void garbageIsCollectedLongBeforeTheHeapIsFull() {
         var heap = new StatedHeap(4L << 30);
-        heap.holdGarbage(5);
+        heap.holdGarbage(2);
         try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
             watch.start();
             Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
             assertEquals(0, heap.collections.get());
 
-            watch.appliedV3(200 << 20);
+            heap.holdGarbage(5);
 
-            Eventually.await("a collection", () -> heap.collections.get() == 1);
-        }
-    }
-
-    @Test
-    void aSmallHeapIsCollectedWithoutWrites() {
-        var heap = new StatedHeap(4L << 30);
-        heap.holdGarbage(3);
-        try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
-            watch.start();
             Eventually.await("a collection", () -> heap.collections.get() == 1);
         }
     }
@@ -41,7 +31,6 @@ class MemoryWatchTest {
         heap.holdLive(25);
         heap.holdGarbage(35);
         try (var watch = new MemoryWatch(1, heap, () -> 0, Set::of, new NoPeers(), Scheduler.SYSTEM, () -> {})) {
-            watch.appliedV3(1 << 30);
             watch.start();
             Eventually.await("looks at the heap", () -> heap.looks.get() > 7);
             assertEquals(0, heap.collections.get());
