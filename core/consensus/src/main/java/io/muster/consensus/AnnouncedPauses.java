@@ -4,14 +4,16 @@ import io.microraft.RaftEndpoint;
 import io.muster.host.loop.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 
 /// Keeps a planned pause of a member's process, such as a full garbage collection, from causing an election. The
 /// member stops its engine's clock, and the others count it as alive. That commits no entry and confirms no read.
 /// May be used from any thread.
 public final class AnnouncedPauses {
     private static final int CLUSTER_VERSION = 4;
-    // The member may die during its pause.
+    // The member's machine may fail during the pause.
     private static final int MAX_ELECTION_TIMEOUTS = 10;
 
     private final EngineNode node;
@@ -22,7 +24,9 @@ public final class AnnouncedPauses {
     // For the engine's thread.
     private final Map<Long, PeerPause> paused = new HashMap<>();
 
-    private record PeerPause(int term, long endMillis) {}
+    private volatile long outageUntilMillis;
+
+    private record PeerPause(int term, long startMillis, BooleanSupplier connected) {}
 
     AnnouncedPauses(EngineNode node, EngineClock clock, EngineSettings settings, EventLoop loop, Outbox outbox) {
         this.node = node;
@@ -39,30 +43,68 @@ public final class AnnouncedPauses {
         try {
             work.run();
         } finally {
+            if (isOwnOutage()) {
+                noteOutage();
+            }
             clock.resume();
             announce(false);
         }
     }
 
+    /// Whether a long pause of this member or of most others has just kept it from serving clients.
+    public boolean isOutage() {
+        return isOwnOutage() || clock.millis() < outageUntilMillis;
+    }
+
     /// Handles the content of a [FrameKind#PAUSE].
-    public void received(long from, ByteBuffer frame) {
+    ///
+    /// @param connected whether the sender's own connection is open, which ends when its process does
+    public void received(long from, ByteBuffer frame, BooleanSupplier connected) {
         int term = frame.getInt();
         boolean begins = frame.get() == 1;
         loop.execute(() -> {
-            long limit = MAX_ELECTION_TIMEOUTS * clock.engineMillis(settings.election());
-            PeerPause pause = new PeerPause(term, clock.millis() + (begins ? limit : 0));
-            paused.put(from, pause);
-            keepAlive(from, pause);
+            if (begins) {
+                PeerPause pause = new PeerPause(term, clock.millis(), connected);
+                paused.put(from, pause);
+                keepAlive(from, pause);
+            } else {
+                paused.remove(from);
+            }
         });
     }
 
     private void keepAlive(long member, PeerPause pause) {
-        if (pause.equals(paused.get(member)) && pause.term == node.term() && clock.millis() < pause.endMillis) {
-            node.heartbeatReceived(new MemberEndpoint(member), clock.millis());
-            loop.schedule(() -> keepAlive(member, pause), clock.heartbeatNanos());
-        } else {
+        long length = clock.millis() - pause.startMillis;
+        long election = clock.engineMillis(settings.election());
+        if (!pause.equals(paused.get(member))
+                || pause.term != node.term()
+                || length > MAX_ELECTION_TIMEOUTS * election
+                || !pause.connected.getAsBoolean()) {
             paused.remove(member, pause);
+            return;
         }
+        node.heartbeatReceived(new MemberEndpoint(member), clock.millis());
+        if (length > election / 2 && !hasRunningQuorum()) {
+            noteOutage();
+        }
+        loop.schedule(() -> keepAlive(member, pause), clock.heartbeatNanos());
+    }
+
+    private boolean hasRunningQuorum() {
+        List<RaftEndpoint> others = AbsentVoter.without(node.otherVoters());
+        long running = others.stream()
+                .map(MemberEndpoint::idOf)
+                .filter(id -> !paused.containsKey(id) && outbox.isConnected(id))
+                .count();
+        return 1 + running > (1 + others.size()) / 2;
+    }
+
+    private boolean isOwnOutage() {
+        return clock.stoppedNanos() > settings.election().toNanos() / 2;
+    }
+
+    private void noteOutage() {
+        outageUntilMillis = clock.millis() + clock.engineMillis(settings.election());
     }
 
     private void announce(boolean begins) {

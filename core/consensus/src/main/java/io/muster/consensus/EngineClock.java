@@ -48,6 +48,11 @@ final class EngineClock extends Clock {
         stoppedOrResumedAt = nanoTime.getAsLong();
     }
 
+    /// How long the clock has been stopped; 0 while it runs.
+    synchronized long stoppedNanos() {
+        return stopped ? nanoTime.getAsLong() - stoppedOrResumedAt : 0;
+    }
+
     synchronized void resume() {
         long now = nanoTime.getAsLong();
         start += now - stoppedOrResumedAt;

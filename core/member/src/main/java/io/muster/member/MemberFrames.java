@@ -12,6 +12,7 @@ import java.time.Duration;
 /// What other members send, handed to the part that it is for.
 record MemberFrames(
         RaftEngine engine,
+        MemberLinks links,
         ReplicatedKeyspace keyspace,
         DataChecks checks,
         DiskSpaceWatch space,
@@ -31,7 +32,10 @@ record MemberFrames(
                             from, frame.getInt(), frame.hasRemaining() ? delayIn(frame) : Duration.ZERO);
                 case FrameKind.APPLY_DELAY -> engine.receiveApplyDelay(from, delayIn(frame));
                 case FrameKind.HEARTBEAT, FrameKind.HEARTBEAT_RESPONSE -> engine.receiveUrgent(from, kind, frame);
-                case FrameKind.PAUSE -> engine.pauses().received(from, frame);
+                case FrameKind.PAUSE ->
+                    engine.pauses().received(from, frame, () -> !links.caller(from)
+                            .address()
+                            .isEmpty());
                 case FrameKind.SHORT_OF_SPACE -> receiveShortage(from, frame);
                 case FrameKind.CHECKSUM -> checks.received(from, frame);
                 case FrameKind.LEARNER_SYNC -> learners.asked(from, frame.getLong(), frame.getLong());

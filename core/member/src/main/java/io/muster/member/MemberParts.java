@@ -204,6 +204,7 @@ final class MemberParts {
                             store,
                             new MemberFrames(
                                     engine,
+                                    links,
                                     keyspace,
                                     checks,
                                     space,

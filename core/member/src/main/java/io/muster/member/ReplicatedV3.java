@@ -157,6 +157,11 @@ final class ReplicatedV3 implements V3Log {
     }
 
     @Override
+    public boolean wasPaused() {
+        return setup.engine().pauses().isOutage();
+    }
+
+    @Override
     public Duration stall() {
         return Collections.max(List.of(setup.engine().diskWait(), applier.backlog.delay()));
     }

@@ -3,7 +3,9 @@ package io.muster.member;
 import static io.muster.member.TestCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.muster.consensus.AnnouncedPauses;
 import io.muster.consensus.RaftEngine;
 import io.muster.keyspace.Event;
 import java.nio.file.Path;
@@ -29,9 +31,13 @@ class LongCollectionTest {
             cluster.ids().forEach(id -> cluster.set(id, "/a", "1"));
             long term = cluster.member(leader).status().term();
 
+            AnnouncedPauses pauses = cluster.member(leader).engine().pauses();
             collect(cluster, List.of(leader));
+            eventually("an outage, which extends leases", pauses::isOutage);
+            eventually("its end", () -> !pauses.isOutage());
             collect(cluster, cluster.ids().stream().filter(id -> id != leader).toList());
 
+            assertTrue(pauses.isOutage());
             for (long id : cluster.ids()) {
                 assertInstanceOf(Event.class, cluster.set(id, "/a", "2"));
                 assertEquals(term, cluster.member(id).status().term());

@@ -110,4 +110,7 @@ public interface V3Log {
 
     /// How long this member's WAL or store has been holding up the present entries; zero when neither does.
     Duration stall();
+
+    /// Whether a long garbage collection of this member or of most others has just held up all writes.
+    boolean wasPaused();
 }

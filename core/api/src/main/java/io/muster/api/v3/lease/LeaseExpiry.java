@@ -62,6 +62,10 @@ final class LeaseExpiry {
             return;
         }
         long now = clock.getAsLong();
+        if (context.log().wasPaused()) {
+            interrupted = true;
+            return;
+        }
         // A follower that has just started does not know whether there was an outage.
         boolean knows = term != 0 || leads;
         if (knows && (interrupted || status.term() != term || now - servedMillis > PAUSE_MILLIS)) {

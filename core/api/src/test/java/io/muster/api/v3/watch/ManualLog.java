@@ -125,6 +125,11 @@ public final class ManualLog implements V3Log {
     }
 
     @Override
+    public boolean wasPaused() {
+        return false;
+    }
+
+    @Override
     public Duration stall() {
         return Duration.ZERO;
     }
