@@ -33,6 +33,7 @@ final class LeaseExpiry {
     // The term and the time of the last tick at which the member had a leader.
     private long term;
     private long servedMillis;
+    private boolean paused;
     private volatile boolean interrupted;
 
     private volatile boolean underWay;
@@ -63,14 +64,17 @@ final class LeaseExpiry {
         }
         long now = clock.getAsLong();
         if (context.log().wasPaused()) {
-            interrupted = true;
+            paused = true;
             return;
         }
         // A follower that has just started does not know whether there was an outage.
         boolean knows = term != 0 || leads;
-        if (knows && (interrupted || status.term() != term || now - servedMillis > PAUSE_MILLIS)) {
+        if (knows && (interrupted || status.term() != term || (!paused && now - servedMillis > PAUSE_MILLIS))) {
             timers.resume(now, now - servedMillis);
+        } else if (paused) {
+            timers.postpone(now, now - servedMillis);
         }
+        paused = false;
         interrupted = false;
         term = status.term();
         servedMillis = now;

@@ -84,6 +84,15 @@ final class LeaseTimers {
         }
     }
 
+    /// Makes up for a pause that clients did not have to recover from, by its length only.
+    synchronized void postpone(long now, long pause) {
+        for (Timer timer : List.copyOf(byTurn)) {
+            long deadline = Math.max(timer.deadline, Math.min(now + timer.span, timer.deadline + pause));
+            long turn = timer.turn < timer.deadline ? timer.turn : deadline;
+            put(new Timer(timer.id, timer.stamp, timer.span, deadline, turn, timer.extended, timer.observed));
+        }
+    }
+
     /// The reports that the leader owes, oldest first. They stay due until the lease gets a new stamp or is removed.
     synchronized List<LeaseTimeLeft> due(long now, int limit) {
         List<LeaseTimeLeft> due = byTurn.stream()

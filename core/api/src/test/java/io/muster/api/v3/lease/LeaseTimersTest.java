@@ -13,6 +13,17 @@ class LeaseTimersTest {
     private final LeaseTimers timers = new LeaseTimers();
 
     @Test
+    void aPauseAddsOnlyItsLength() {
+        LeaseTimers paused = new LeaseTimers();
+        paused.start(StoredLease.newBuilder().setId(1).setStamp(1).setTtl(60).build(), 0, true);
+
+        paused.postpone(61_000, 3000);
+
+        assertEquals(List.of(), paused.due(62_999, 1));
+        assertEquals(1, paused.due(63_000, 1).size());
+    }
+
+    @Test
     void leaseIsDueAfterItsTtlAndNotBefore() {
         timers.start(lease(1, 10), 5_000, true);
 
