@@ -89,7 +89,9 @@ jvm_options="-XX:+UseParallelGC -XX:-UseAdaptiveSizePolicy -XX:+ExitOnOutOfMemor
 jvm_options="$jvm_options -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50"
 
 # The young generation would follow the machine's memory, and all of it becomes resident. Heap.java knows this size.
+# The JVM refuses to start with two collectors.
 case " ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${MUSTER_JAVA_OPTS:-} " in
+*+UseG1GC* | *+UseZGC* | *+UseSerialGC* | *+UseShenandoahGC*) jvm_options="$jvm_options -XX:-UseParallelGC" ;;
 *" -Xmx"[1-9][0-9][mM]" "* | *" -Xmx"[1-9][0-9][0-9][0-9][0-9][kK]" "* | *MaxHeapSize=[1-9][0-9][mM]" "*) ;;
 *" -Xmn"* | *NewSize=* | *NewRatio=* | *-UseParallelGC* | *+DisableExplicitGC*) ;;
 *) jvm_options="$jvm_options -XX:MaxNewSize=32m" ;;

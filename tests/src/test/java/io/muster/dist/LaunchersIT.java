@@ -48,6 +48,17 @@ class LaunchersIT {
     }
 
     @Test
+    void anotherCollectorReplacesTheDefault() {
+        Command version = Command.run(
+                directory,
+                Map.of("MUSTER_JAVA_OPTS", "-XX:+UseG1GC -Xlog:gc"),
+                List.of(image.program("etcd").toString(), "--version"));
+
+        assertEquals(0, version.exitCode(), version.toString());
+        assertTrue(version.output().contains("Using G1"), version.output());
+    }
+
+    @Test
     void checkConfigReadsTheFileAndMayUseGrpc() throws IOException {
         Files.writeString(directory.resolve("etcd.yml"), "name: from-file");
         Map<String, String> variables =
