@@ -48,7 +48,7 @@ class SharedAddressTest {
                     "--key-file=" + key,
                     "--trusted-ca-file=" + ca,
                     "--client-cert-auth",
-                    "--client-timeout=500");
+                    "--client-timeout=3000");
 
             try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), place.client())) {
                 assertEquals(200, servers.get(place.clientUrl() + "/version").statusCode());
