@@ -16,6 +16,7 @@
   <properties>
     <image>${project.build.directory}/muster</image>
     <grpc.only>io.grpc,io.netty,io.perfmark,com.google.guava,com.google.code.gson</grpc.only>
+    <backup.only>software.amazon,org.apache.httpcomponents,org.reactivestreams,org.bouncycastle</backup.only>
     <fleet.only>fleet,jetty-unixdomain-server,dbus-java-core,locksmith</fleet.only>
   </properties>
 
@@ -61,8 +62,8 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>${fleet.only},protobuf-java-util,rocksdbjni,conscrypt-openjdk-uber</excludeArtifactIds>
-              <excludeGroupIds>${grpc.only}</excludeGroupIds>
+              <excludeArtifactIds>${fleet.only},backup,protobuf-java-util,rocksdbjni,conscrypt-openjdk-uber</excludeArtifactIds>
+              <excludeGroupIds>${grpc.only},${backup.only}</excludeGroupIds>
               <outputDirectory>${image}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
               <overWriteIfNewer>true</overWriteIfNewer>
@@ -109,6 +110,30 @@
               <includeScope>runtime</includeScope>
               <includeArtifactIds>protobuf-java-util</includeArtifactIds>
               <outputDirectory>${image}/lib/grpc</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lib-backup</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeArtifactIds>backup</includeArtifactIds>
+              <outputDirectory>${image}/lib/backup</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>lib-backup-dependencies</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${backup.only}</includeGroupIds>
+              <outputDirectory>${image}/lib/backup</outputDirectory>
             </configuration>
           </execution>
           <execution>
